@@ -80,10 +80,14 @@ import Testing
     for seed in UInt64(1)...20 {
       var storm = try FaultStorm(FaultStormParameters(seed: seed))
       let report = storm.run { storm in
-        // What it knows is taken for news, however old it is.
-        let (endpoints, gossip) = (storm.lab.world.traffic.endpoints.revision, storm.lab.world.traffic.gossip.revision)
+        // Every cached view is made to look current, however old it is.
+        let revision = storm.lab.world.traffic.gossip.revision
         for key in storm.lab.world.traffic.cachedViews.keys {
-          storm.lab.world.traffic.cachedViews.update(key) { ($0.endpoints, $0.gossip) = (endpoints, gossip) }
+          storm.lab.world.traffic.cachedViews.update(key) { cached in
+            cached.builtAt = .distantFuture
+            cached.validUntil = .distantFuture
+            cached.gossipRevision = revision
+          }
         }
         var rng = SeededRNG(seed: seed, label: "visit \(storm.lab.now)")
         for _ in 0..<4 { storm.sendRandomRequestToService(using: &rng) }

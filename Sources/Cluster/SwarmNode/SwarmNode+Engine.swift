@@ -21,6 +21,7 @@ extension SwarmNode {
     defer { deliverEngineNotices(&out, at: now) }
     // The error for a missing network depends on whether the engine is in a swarm.
     engine.isInSwarm = swarm != nil
+    engine.replaySkippedHealthChecks(upTo: now)
     return try change(&engine, &out)
   }
 

@@ -39,7 +39,11 @@ public struct PersistedWorld: Sendable {
   /// that encoding.
   public mutating func encodeChanges(in world: inout World) -> [[UInt8]] {
     while nodes.count < world.plan.nodes.count { nodes.append(PersistedNodeState()) }
-    let touched = world.drainModifiedHosts().map { ($0, world[$0].persistedState) }
+    let hosts = world.drainModifiedHosts()
+    for host in hosts { world.replaySkippedHealthChecks(of: host) }
+    // The replay has marked the same nodes again.
+    _ = world.drainModifiedHosts()
+    let touched = hosts.map { ($0, world[$0].persistedState) }
     return updateReturningEncodedDelta(
       time: world.now, faults: world.faults, externalRegistries: world.outside, inventory: world.fleet,
       externalFiles: world.outsideFiles, disks: touched)

@@ -25,6 +25,8 @@ extension World {
   }
 
   mutating func applyFileChanges(_ changes: FileTreeChanges, to host: HostID) {
+    wakeHealthChecks(of: host)
+    wakeProbes(using: .cluster)
     nodeSlots[host].node.applyFileChanges(changes)
     syncNodeAndContainerFiles(afterEventAt: host)
   }

@@ -87,6 +87,7 @@ extension World {
   /// Boots a machine from its disk. If the machine is already on, starts only its Docker engine. If the engine fails to
   /// start, the machine stays on without it.
   mutating func startMachine(_ host: HostID) {
+    wakeProbes(using: .cluster)
     let flags = plan.nodes[host.index].daemon
     if host != laptop, flags.hosted == nil {
       if !isPoweredOn(host) { startFirewalldAtBootIfEnabled(on: host) }
@@ -97,7 +98,7 @@ extension World {
       }
       if nodeSlots[host].runsWithoutEngine { return }
     }
-    traffic.endpoints.markAllEndpointsLeft(of: host, at: now)
+    handleChangedEndpoints(traffic.endpoints.markAllEndpointsLeft(of: host, at: now))
     traffic.gossip.resetAfterRestart(host)
     traffic.balancer.resetRoundRobinPositions(of: host)
     if !faults.active.isEmpty { applyDiskAndClockFaults(to: host) }
@@ -127,9 +128,14 @@ extension World {
   }
 
   /// Suspends a machine's processes.
-  mutating func freeze(_ host: HostID) { nodeSlots[host].isFrozen = true }
+  mutating func freeze(_ host: HostID) {
+    wakeHealthChecks(of: host)
+    nodeSlots[host].isFrozen = true
+  }
 
   private mutating func terminateProcesses(_ host: HostID, losingPower: Bool) {
+    wakeProbes(using: .cluster)
+    replaySkippedHealthChecks(of: host)
     _ = faults.remove { $0.fault == .freeze(host) }
     nodeSlots[host].isFrozen = false
     nodeSlots[host].isStopping = false

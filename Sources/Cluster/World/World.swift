@@ -326,6 +326,7 @@ public struct World: Sendable {
       if request.target.hasSuffix("/swarm/init"), (try? JSON.parse(request.body))?["ForceNewCluster"].bool == true {
         forcedClusters += 1
       }
+      replaySkippedHealthChecks(of: host)
       let request = resolvingManagerNames(in: request, at: host)
       let routed = EngineRouter.route(request)
       if host == laptop { exposeDockerDataRoot(forCopyRequest: routed.call) }
@@ -349,7 +350,9 @@ public struct World: Sendable {
       }
     case .fault(let fault, let duration, let selectors):
       applyFault(FaultParser.TimedFault(fault: fault, duration: duration, selectors: selectors))
-    case .daemon(let host, let event): handleDaemonEvent(event, on: host)
+    case .daemon(let host, let event):
+      wakeProbes(using: .cluster)
+      handleDaemonEvent(event, on: host)
     case .real(let host, let report): handleRealDockerEvent(report, at: host)
     case .files(let host, let changes): applyFileChanges(changes, to: host)
     }
@@ -413,6 +416,7 @@ public struct World: Sendable {
       handleTrafficEvent(event, cause: entry.sequence)
     case .machine:
       hasher.mix(6 << 32)
+      wakeProbes(using: .cluster)
       applyNextMachineLifecycleEvent()
     case .nodeCommand(let id):
       hasher.mix(8 << 32)
@@ -421,18 +425,20 @@ public struct World: Sendable {
     scheduleTrafficEvents(cause: entry.sequence)
   }
 
-  private mutating func handleTrafficEvent(_ event: TrafficEvent, cause: UInt64) {
+  mutating func handleTrafficEvent(_ event: TrafficEvent, cause: UInt64) {
     switch event {
     case .synDue(let id): sendSYN(id)
     case .arrive(let id): receiveSYN(id)
     case .deliver(let index): deliverOrResetIfRecipientClosed(traffic.deliveries.remove(at: index), cause: cause)
     case .resend(let id, let fromCaller): retransmitSegments(on: id, fromClientSide: fromCaller)
     case .hostCommandDue(let id): wakeHostCommandIfDue(id)
+    case .probeDue(let id): wakeProbe(id)
     case .guestInputArrives(let id): deliverNextQueuedAPIInput(of: id)
     }
   }
 
   private mutating func scheduleTrafficEvents(cause: UInt64) {
+    if !traffic.instantEvents.isEmpty { finishInstantExchanges() }
     if traffic.schedule.isEmpty { return }
     for (event, instant) in traffic.schedule { queue.schedule(.traffic(event), at: instant, causedBy: cause) }
     traffic.schedule.removeAll(keepingCapacity: true)
@@ -489,6 +495,7 @@ public struct World: Sendable {
     // Borrow through `self`: with `sites[host].node`, Swift 6.3 debug builds end the borrow before the engine is read.
     if self[host].engine.hasRegistryCalls { answerRegistryCalls(from: host, into: &out) }
     if self[host].engine.hasEndpointEvents { applyEndpointEvents(of: host) }
+    if self[host].engine.hasChanges { wakeProbes(afterChangesAt: host) }
     if !faults.active.isEmpty { endFaultsOfDeadTasks(on: host) }
     if self[host].engine.hasNetworkCalls { performProgramNetworkCalls(from: host) }
     if self[host].engine.hasStartDependencies { connectStartingContainersToServers(on: host) }

@@ -22,10 +22,12 @@ public struct EndpointTable: Sendable {
 
   /// The entries of each network, in the order in which they joined.
   private(set) var entries = SortedMap<EngineNetworkID, [Entry]>()
-  /// A counter that increases with every change, for invalidating cached views.
+  /// A counter that increases with every change.
   public private(set) var revision: UInt64 = 0
   /// When the table last changed.
-  private(set) var lastChange = Instant.zero
+  public private(set) var lastChange = Instant.zero
+  /// When the entries of each network last changed.
+  private var lastChanges: SortedMap<EngineNetworkID, Instant> = [:]
 
   /// How long the table keeps the record of an endpoint that has left its network. Records are kept because a node with
   /// disrupted gossip may still see the endpoint.
@@ -64,55 +66,69 @@ public struct EndpointTable: Sendable {
 
   public init() {}
 
-  /// Applies an endpoint event from a node's engine.
-  public mutating func apply(_ event: EndpointRecordChange, of owner: HostID, at now: Instant) {
-    revision += 1
-    lastChange = now
+  /// Returns whether undisturbed gossip has delivered every change of a network by `instant`.
+  public func hasSpread(on network: EngineNetworkID, by instant: Instant) -> Bool {
+    lastChanges[network].map { instant - $0 > GossipModel.longestDelay } ?? true
+  }
+
+  /// Applies an endpoint event from a node's engine, and returns the records that it has changed.
+  @discardableResult
+  public mutating func apply(_ event: EndpointRecordChange, of owner: HostID, at now: Instant) -> [EndpointRecord] {
     switch event {
     case .joined(let record):
-      markEndpointLeft(on: record.network, container: record.container, of: owner, at: now)
+      let replaced = markLeft(findEntries(of: owner, container: record.container, on: [record.network]), at: now)
       entries[record.network, default: []].append(Entry(owner: owner, record: record, joined: now))
+      recordChange(of: record.network, at: now)
+      return replaced + [record]
     case .disabled(let container):
-      for network in entries.keys {
-        updateEntries(on: network, container: container, of: owner) { if $0.disabled == nil { $0.disabled = now } }
+      var records: [EndpointRecord] = []
+      for (network, index) in findEntries(of: owner, container: container, on: entries.keys)
+      where entries[existing: network][index].disabled == nil {
+        entries[existing: network][index].disabled = now
+        records.append(entries[existing: network][index].record)
+        recordChange(of: network, at: now)
       }
+      return records
     case .left(let container, let network):
-      for network in network.map({ [$0] }) ?? entries.keys {
-        markEndpointLeft(on: network, container: container, of: owner, at: now)
-      }
+      return markLeft(findEntries(of: owner, container: container, on: network.map { [$0] } ?? entries.keys), at: now)
     }
   }
 
-  /// Marks all endpoints of a node that has restarted as having left.
-  public mutating func markAllEndpointsLeft(of owner: HostID, at now: Instant) {
+  /// Marks all endpoints of a node that has restarted as having left, and returns their records.
+  @discardableResult
+  public mutating func markAllEndpointsLeft(of owner: HostID, at now: Instant) -> [EndpointRecord] {
+    markLeft(findEntries(of: owner, container: nil, on: entries.keys), at: now)
+  }
+
+  private typealias EntryPosition = (network: EngineNetworkID, index: Int)
+
+  /// Finds the entries of a node that have not left: those of one container, or all if `container` is nil.
+  private func findEntries(of owner: HostID, container: ContainerID?, on networks: [EngineNetworkID]) -> [EntryPosition]
+  {
+    var positions: [EntryPosition] = []
+    for network in networks {
+      let list = entries[network] ?? []
+      for index in list.indices where list[index].owner == owner && list[index].left == nil {
+        if container == nil || list[index].record.container == container { positions.append((network, index)) }
+      }
+    }
+    return positions
+  }
+
+  /// Marks entries as having left, and returns their records. Drops the entries of their networks that left long ago.
+  private mutating func markLeft(_ positions: [EntryPosition], at now: Instant) -> [EndpointRecord] {
+    let records = positions.map { entries[existing: $0.network][$0.index].record }
+    for (network, index) in positions { entries[existing: network][index].left = now }
+    for (network, _) in positions {
+      entries[existing: network].removeAll { $0.left.map { now - $0 > EndpointTable.retention } ?? false }
+      recordChange(of: network, at: now)
+    }
+    return records
+  }
+
+  private mutating func recordChange(of network: EngineNetworkID, at now: Instant) {
     revision += 1
     lastChange = now
-    for network in entries.keys {
-      entries.update(network) { list in
-        for index in list.indices where list[index].owner == owner && list[index].left == nil {
-          list[index].left = now
-        }
-      }
-    }
-  }
-
-  private mutating func markEndpointLeft(
-    on network: EngineNetworkID, container: ContainerID, of owner: HostID, at now: Instant
-  ) {
-    updateEntries(on: network, container: container, of: owner) { if $0.left == nil { $0.left = now } }
-    entries.update(network) { list in
-      list.removeAll { $0.left.map { now - $0 > EndpointTable.retention } ?? false }
-    }
-    if entries[network]?.isEmpty ?? false { entries[network] = nil }
-  }
-
-  private mutating func updateEntries(
-    on network: EngineNetworkID, container: ContainerID, of owner: HostID, _ body: (inout Entry) -> Void
-  ) {
-    entries.update(network) { list in
-      for index in list.indices where list[index].owner == owner && list[index].record.container == container {
-        body(&list[index])
-      }
-    }
+    lastChanges[network] = now
   }
 }

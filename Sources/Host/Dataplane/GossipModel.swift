@@ -158,6 +158,21 @@ public struct GossipModel: Sendable {
       }
   }
 
+  /// Returns the time until which a node's view of the networks stays as it is, once the last change has spread and
+  /// unless a new one occurs. Returns `now` while packet loss or a blocked UDP port makes the view lag.
+  public func viewIsStableUntil(onNode observer: HostID, at now: Instant) -> Instant {
+    if !losses.isEmpty { return now }
+    var limit = Instant.distantFuture
+    for (pair, state) in peerStates.entries(from: ObserverPeerPair(observer: observer, owner: HostID(0))) {
+      if pair.observer != observer { break }
+      switch state {
+      case .silent(_, let instant), .returning(let instant): if instant > now { limit = min(limit, instant) }
+      case .inBulk: return now
+      }
+    }
+    return limit
+  }
+
   /// Returns the time up to which node `observer` has received the changes to node `owner`'s endpoint records. Returns
   /// nil if `observer` has none of those records. `salt` seeds the random propagation delay.
   func timeSyncedUpTo(onNode observer: HostID, forRecordsOf owner: HostID, delaySeed salt: UInt64, at now: Instant)

@@ -12,7 +12,10 @@ extension Engine {
   public var isShuttingDown: Bool { memory.isShuttingDown }
 
   /// Kills the engine and its containers. Only the disk survives, and `boot` restores from it.
-  public mutating func crash() { memory = EngineVolatileState() }
+  public mutating func crash() {
+    memory = EngineVolatileState()
+    containerRevision += 1
+  }
 
   /// The exit code reported for a container that was running when the engine crashed.
   static let lostExitCode: Int32 = 255
@@ -60,6 +63,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/daemon.go` (`Shutdown`).
   public mutating func shutDown(at now: Instant, into out: inout Outbox<EngineClientNotification>) {
+    replaySkippedHealthChecks(upTo: now)
     memory.isShuttingDown = true
     for number in memory.restarts.keys { cancelRestart(of: number, at: now) }
     for number in memory.running.keys {

@@ -20,6 +20,7 @@ extension Engine {
 
   /// Appends an event to the log that `docker events` reads. The node's swarm components also record their events here.
   public mutating func recordEvent(_ event: EngineEvent, into out: inout Outbox<EngineClientNotification>) {
+    replaySkippedHealthChecks(upTo: event.instant)
     memory.events.append(event)
     memory.events.dropOldest(keepingAtLeast: 256)
     if memory.eventFollowers > 0 { out.post(.eventsAdded) }
@@ -38,7 +39,10 @@ extension Engine {
   }
 
   /// Registers an event subscriber, so that `.eventsAdded` is posted for new events.
-  public mutating func addEventSubscriber() { memory.eventFollowers += 1 }
+  public mutating func addEventSubscriber() {
+    memory.eventFollowers += 1
+    for number in memory.running.keys { rescheduleHealthCheck(of: number) }
+  }
   /// Unregisters an event subscriber.
   public mutating func removeEventSubscriber() { memory.eventFollowers = max(0, memory.eventFollowers - 1) }
 }

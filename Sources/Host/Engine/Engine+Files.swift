@@ -80,6 +80,7 @@ extension Engine {
     let number = try findContainerNumber(key)
     var files = checkOutFiles(of: number, at: now)
     defer { checkInFiles(files, of: number, at: now) }
+    recordChange(of: number)
     return try body(&files)
   }
 
@@ -240,7 +241,9 @@ extension Engine {
         var whole = sourceFilesIgnoringSubpath(of: mount)
         whole.replaceSubtree(with: tree, atPath: mount.normalizedSubpath, at: now)
         setFiles(whole, ofVolume: mount.source, at: now)
-      case .bind: disk.machineFiles.replaceSubtree(with: tree, atPath: mount.source, at: now)
+      case .bind:
+        recordChangeOfMountedFiles(at: now)
+        disk.machineFiles.replaceSubtree(with: tree, atPath: mount.source, at: now)
       case .tmpfs, .npipe, .image: break
       }
     }

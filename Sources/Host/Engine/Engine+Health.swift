@@ -39,7 +39,7 @@ extension Engine {
       if isEarly {
         check.startInterval == .zero ? .seconds(5) : check.startInterval
       } else {
-        check.interval == .zero ? .seconds(30) : check.interval
+        check.effectiveInterval
       }
     memory.running[existing: containerNumber].nextProbe = now + wait
   }
@@ -49,8 +49,11 @@ extension Engine {
   mutating func runDueHealthProbeStep(
     of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
-    guard let run = memory.running[containerNumber], case .running = run.phase else { return }
-    if let due = run.nextProbe, due <= now { createHealthProbe(for: containerNumber, at: now, into: &out) }
+    defer { rescheduleHealthCheck(of: containerNumber) }
+    guard let due = memory.running.read(containerNumber, { $0.nextHealthCheckStep }), due <= now else { return }
+    if memory.running[existing: containerNumber].nextProbe != nil {
+      createHealthProbe(for: containerNumber, at: now, into: &out)
+    }
     guard let probe = memory.running[existing: containerNumber].probe, let due = probe.nextDeadline, due <= now else {
       return
     }
@@ -64,15 +67,18 @@ extension Engine {
     }
   }
 
-  private mutating func createHealthProbe(
+  mutating func createHealthProbe(
     for containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     memory.running[existing: containerNumber].nextProbe = nil
     let container = disk.containers[existing: containerNumber]
     guard let check = container.config.value.healthCheck, let command = check.command else { return }
-    let runsAt = now + randomDelay(config.costs.exec)
+    // Each run has a random stream of its own, so it makes no difference when a skipped run is replayed.
+    var rng = SeededRNG(seed: container.id.leadingNumber &+ UInt64(bitPattern: now.nanoseconds), label: "health")
+    let runsAt =
+      now + (config.behavesAsInFormat1 ? randomDelay(config.costs.exec) : rng.duration(in: config.costs.exec))
     let timeout = check.timeout == .zero ? .seconds(30) : check.timeout
-    let id: ExecID = randomID()
+    let id: ExecID = config.behavesAsInFormat1 ? randomID() : HexID(drawnFrom: &rng)
     memory.running[existing: containerNumber].probe = HealthProbe(
       began: now, execID: id, command: command, runsAt: runsAt, timeoutAt: runsAt + timeout)
     let commandText = Engine.formatExecCommand(command)
@@ -86,6 +92,7 @@ extension Engine {
     in containerNumber: ContainerNumber, probe: HealthProbe, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) {
+    beginRecordingHealthCheck(probe.command, of: containerNumber, at: now)
     do {
       var setting = processStartOptions(
         for: disk.containers[existing: containerNumber], containerNumber: containerNumber, tty: false, at: now)
@@ -137,12 +144,21 @@ extension Engine {
     var code = substitute ?? code
     if code == 0 || isExcused { code = memory.running[existing: containerNumber].failsProbes ? 1 : 0 }
     endChildCommands(of: .probe(containerNumber))
-    memory.running[existing: containerNumber].probe = nil
     var printed = Array(probe.output.prefix(HealthProbe.outputLimit))
     if probe.output.count > HealthProbe.outputLimit { printed += Array("...".utf8) }
     var text = String(decoding: printed, as: UTF8.self)
     if let note { text = text.isEmpty ? note : "\(note): \(text)" }
-    let result = Health.Result(start: probe.began, end: now, exitCode: code, output: text)
+    endRecordingHealthCheck(of: containerNumber, hasPassed: code == 0, output: text, at: now)
+    finishHealthProbe(of: containerNumber, exitCode: code, output: text, at: now, into: &out)
+  }
+
+  /// Reports the result of a container's health probe, and schedules the next probe.
+  mutating func finishHealthProbe(
+    of containerNumber: ContainerNumber, exitCode code: Int32, output: String, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
+  ) {
+    guard let probe = memory.running[existing: containerNumber].probe.take() else { return }
+    let result = Health.Result(start: probe.began, end: now, exitCode: code, output: output)
     let container = disk.containers[existing: containerNumber]
     recordEvent(
       EngineEvent(
@@ -177,6 +193,7 @@ extension Engine {
     }
     disk.containers[existing: containerNumber].health = health
     if health.status == before { return }
+    publishChange(of: containerNumber)
     let action = "health_status: \(health.status.text)"
     recordEvent(EngineEvent(action, container: container, attributes: [], at: now), into: &out)
     out.post(.healthChanged(container.id, health.status))

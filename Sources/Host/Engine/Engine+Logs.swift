@@ -97,7 +97,9 @@ extension Engine {
 
   /// Registers a log follower, so that `.logged` is posted for the container's new lines.
   public mutating func addLogFollower(of id: ContainerID) {
-    if let number = disk.numbers[id] { memory.watches[number, default: AttachedClientCounts()].logs += 1 }
+    guard let number = disk.numbers[id] else { return }
+    memory.watches[number, default: AttachedClientCounts()].logs += 1
+    rescheduleHealthCheck(of: number)
   }
   /// Unregisters a log follower.
   public mutating func removeLogFollower(of id: ContainerID) {
@@ -113,6 +115,7 @@ extension Engine {
     if container.state.status == .paused { throw .execInPaused(container.id.description) }
     if container.state.status == .restarting { throw .isRestarting(container.id) }
     memory.watches[number, default: AttachedClientCounts()].outputs += 1
+    rescheduleHealthCheck(of: number)
     recordEvent(EngineEvent("attach", container: container, attributes: [], at: now), into: &out)
     return container.id
   }

@@ -184,7 +184,8 @@ extension Engine {
       try allocateSubnets(record.subnets, for: &record)
     }
     disk.networks[record.id] = record
-    if !record.isIngress { recordEvent(makeNetworkEvent(action: "create", network: record, at: now), into: &out) }
+    if record.isIngress { return publish(.routingMesh) }
+    recordEvent(makeNetworkEvent(action: "create", network: record, at: now), into: &out)
   }
 
   /// Removes a swarm network from this engine after a task has stopped using it. The network is kept if another
@@ -207,7 +208,9 @@ extension Engine {
   }
 
   /// Removes a swarm network from this engine unconditionally.
-  public mutating func removeSwarmNetwork(_ id: EngineNetworkID) { disk.networks[id] = nil }
+  public mutating func removeSwarmNetwork(_ id: EngineNetworkID) {
+    if disk.networks.removeValue(id)?.isIngress == true { publish(.routingMesh) }
+  }
 
   /// Removes the node's ingress or load balancer endpoint from a swarm network.
   public mutating func removeSandboxEndpoint(from id: EngineNetworkID) {

@@ -64,7 +64,8 @@ extension Engine {
   /// Recomputes the next timer deadline of the container or exec that a process belongs to.
   mutating func rescheduleTimer(ofProcess owner: ContainerProcessKey) {
     switch owner {
-    case .main(let number), .probe(let number): rescheduleContainerTimer(number)
+    case .main(let number): rescheduleContainerTimer(number)
+    case .probe(let number): rescheduleHealthCheck(of: number)
     case .exec(let exec): rescheduleExecTimer(execNumber: exec)
     }
   }
@@ -90,9 +91,16 @@ extension Engine {
       memory.running[existing: number].process?.step(
         input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
     case .probe:
+      // A read-only check may be skipped later, so it must not draw from the shared stream.
+      var rng = processRNG
       memory.running[existing: number].probe?.process?.step(
-        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
+        input, at: now, hostname: container.hostname, files: &files, rng: &rng, into: &actions)
+      if !runsReadOnlyHealthCheck(at: now) {
+        processRNG = rng
+        publishChange(of: number)
+      }
     case .exec(let exec):
+      recordChange(of: number)
       memory.execs[existing: exec].process?.step(
         input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
     }

@@ -35,6 +35,8 @@ struct RunningNetworkProgram: Sendable {
     case daemon
     /// A placeholder that forwards network events to a container running on the real Docker engine.
     case real(RealProcessID)
+
+    var isHealthCheck: Bool { if case .command(.probe, _) = self { true } else { false } }
   }
 
   let container: ContainerNumber
@@ -60,12 +62,12 @@ extension Engine {
 
   /// Delivers a network event, such as a reply or an incoming connection, to a simulated client or server.
   public mutating func handleNetworkEvent(
-    _ event: NetworkProgramEvent, for id: NetworkProgramID, at now: Instant,
+    _ event: NetworkProgramEvent, for id: NetworkProgramID, causedBy probeRequest: ProbeRequest? = nil, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) {
     // Read only the role: a copy of the program would force a copy-on-write for every chunk of a large body.
     guard let role = memory.programs.read(id, { $0.role }) else { return }
-    let inputs = stepNetworkProgram(id, event: event, at: now, into: &out)
+    let inputs = stepNetworkProgram(id, event: event, causedBy: probeRequest, at: now, into: &out)
     guard case .command(let owner, _) = role else { return }
     for input in inputs { stepProcess(owner, input: input, at: now, into: &out) }
     rescheduleTimer(ofProcess: owner)
@@ -254,7 +256,7 @@ extension Engine {
   /// Delivers an event to a simulated network client or server, such as `curl`, and performs the actions that it
   /// requests. Returns any resulting input for the process that launched it.
   mutating func stepNetworkProgram(
-    _ id: NetworkProgramID, event: NetworkProgramEvent, at now: Instant,
+    _ id: NetworkProgramID, event: NetworkProgramEvent, causedBy probeRequest: ProbeRequest? = nil, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
     guard var program = memory.programs[id] else { return [] }
@@ -271,8 +273,16 @@ extension Engine {
     memory.programs[existing: id].machine = NoOpNetworkProgram()
     var actions = Outbox<NetworkProgramAction>()
     if case .server = program.role {
-      withProgramEnvironment(of: program.container) { program.machine.step(event, in: $0, at: now, into: &actions) }
+      let revision = program.machine.answerRevision
+      withProgramEnvironment(of: program.container) {
+        var environment = $0
+        environment.probeRequest = probeRequest
+        program.machine.step(event, in: environment, at: now, into: &actions)
+      }
+      recordServerEventOfHealthCheck(event, for: id, in: program.container, at: now)
+      if program.machine.answerRevision != revision { recordChange(of: program.container) }
     } else {
+      if !runsReadOnlyHealthCheck(at: now) || !program.role.isHealthCheck { recordChange(of: program.container) }
       program.machine.step(event, in: programEnvironment(of: program.container), at: now, into: &actions)
     }
     let due = program.machine.nextDeadline
@@ -283,6 +293,20 @@ extension Engine {
       inputs += performNetworkAction(action, of: id, role: program.role, in: program.container, at: now, into: &out)
     }
     return inputs
+  }
+
+  /// Repeats an event that a server once got from a health check, and logs what the server writes.
+  mutating func replayServerEvent(_ event: NetworkProgramEvent, for id: NetworkProgramID, at instant: Instant) {
+    guard var program = memory.programs[id] else { return }
+    memory.programs[existing: id].machine = NoOpNetworkProgram()
+    var actions = Outbox<NetworkProgramAction>()
+    withProgramEnvironment(of: program.container) { program.machine.step(event, in: $0, at: instant, into: &actions) }
+    memory.programs[existing: id] = program
+    var unused = Outbox<EngineClientNotification>()
+    for case .write(let stream, let bytes) in actions.drain() {
+      writeContainerOutput(
+        bytes, to: stream == .output ? .output : .error, of: program.container, at: instant, into: &unused)
+    }
   }
 
   /// Returns whether a program's container is paused, or the program belongs to a hung main process.
@@ -320,6 +344,7 @@ extension Engine {
       }
     case (.readInput, .command(_, let external)): return [.wantsInput(external)]
     case (.save(let path, let bytes), _):
+      recordChange(of: containerNumber)
       var files = checkOutFiles(of: containerNumber, at: now)
       try? files.write(
         FileTree.absolutePath(path, from: memory.programs[id]?.directory ?? "/"), contents: bytes, mode: 0o644, at: now)

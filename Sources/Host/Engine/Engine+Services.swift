@@ -107,6 +107,7 @@ extension Engine {
     guard memory.running.contains(containerNumber), persona(of: containerNumber).value.proxyKind != nil,
       parseReverseProxyConfig(of: containerNumber)?.error == nil
     else { return }
+    recordChange(of: containerNumber)
     endNetworkPrograms { if case .server = $0.role { $0.container == containerNumber } else { false } }
     memory.running.update(containerNumber) {
       $0.servers = [:]
@@ -121,10 +122,14 @@ extension Engine {
   mutating func bindFallbackServerToTargetPorts(_ ports: [RoutingMeshPort], of containerNumber: ContainerNumber) {
     if ports.isEmpty || !lookUpPersonaReadOnly(of: containerNumber).usesGenericServer { return }
     let keepsAnyPort = standInBehavior(of: containerNumber) != nil
+    let before = serversAndWorkers(of: containerNumber).map(\.port)
     memory.running.update(containerNumber) { run in
       if !keepsAnyPort { run.services.removeAll { $0.port == Self.anyPort } }
       run.services.addFallbackHTTPServers(on: ports.map { ContainerPort($0.target, $0.transport) })
     }
+    let after = serversAndWorkers(of: containerNumber).map(\.port)
+    if after != before { publishChange(of: containerNumber) }
+    if !after.starts(with: before) { discardRecordedHealthCheck(of: containerNumber) }
   }
 
   /// Returns how long a container's TCP connection must be idle before keepalive probes are sent. A Redis container

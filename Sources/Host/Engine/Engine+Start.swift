@@ -195,7 +195,7 @@ extension Engine {
     rescheduleContainerTimer(containerNumber)
   }
 
-  /// Performs whatever is due for a container: a restart, start, exit, kill, process wake-up or health probe.
+  /// Performs whatever is due for a container: a restart, start, exit, kill or process wake-up.
   mutating func handleContainerDeadline(
     _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
@@ -225,7 +225,6 @@ extension Engine {
           stepProcess(.main(containerNumber), input: .wake, at: now, into: &out)
         }
         startBackgroundWorkers(of: containerNumber, at: now, into: &out)
-        runDueHealthProbeStep(of: containerNumber, at: now, into: &out)
       }
       rescheduleContainerTimer(containerNumber)
     }
@@ -244,9 +243,13 @@ extension Engine {
     }
   }
 
-  /// Sets a container's deadline to the earliest of its pending timers.
+  /// Sets a container's deadline to the earliest of its pending timers. Every change of a container's state ends with
+  /// this call, so it also records the change.
   mutating func rescheduleContainerTimer(_ containerNumber: ContainerNumber) {
-    if let next = earliest(memory.running[containerNumber]?.nextDeadline, memory.restarts[containerNumber]?.due) {
+    recordChange(of: containerNumber)
+    if let next = earliest(
+      memory.running.read(containerNumber) { $0.nextDeadline }, memory.restarts[containerNumber]?.due)
+    {
       memory.deadlines.set(.container(containerNumber), to: next)
     } else {
       memory.deadlines.cancel(.container(containerNumber))

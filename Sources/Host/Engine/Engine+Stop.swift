@@ -131,6 +131,7 @@ extension Engine {
     if state.status == .restarting && !force {
       throw .cannotRemove(name: key.description, status: .restarting)
     }
+    replaySkippedHealthChecks(upTo: now)
     cancelRestart(of: number, at: now)
     guard memory.running.contains(number) else {
       deleteContainer(number, withVolumes: withVolumes, at: now, into: &out)

@@ -43,6 +43,7 @@ extension Engine {
   }
 
   mutating func setFiles(_ tree: FileTree, ofVolume name: String, at now: Instant) {
+    recordChangeOfMountedFiles(at: now)
     switch storage(ofVolume: name) {
     case .own: disk.volumes.update(name) { $0.files = tree }
     case .folder(let path):

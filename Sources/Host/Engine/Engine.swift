@@ -34,6 +34,8 @@ public struct Engine: Sendable {
   /// overlay network takes longer to start.
   public var isGossipBlocked = false
   public var condition: ActiveMachineFaults = ActiveMachineFaults()
+  /// A counter that increases whenever a container changes.
+  public internal(set) var containerRevision: UInt64 = 0
   var disk: EnginePersistentState
   var memory = EngineVolatileState()
   private var idRNG: SeededRNG
@@ -68,8 +70,10 @@ public struct Engine: Sendable {
   /// Handles all deadlines up to `now`, in chronological order.
   public mutating func advance(to now: Instant, into out: inout Outbox<EngineClientNotification>) {
     while let due = memory.deadlines.popFirst(upTo: now) {
+      replaySkippedHealthChecks(upTo: due.instant)
       switch due.key {
       case .container(let number): handleContainerDeadline(number, at: due.instant, into: &out)
+      case .healthCheck(let number): runDueHealthProbeStep(of: number, at: due.instant, into: &out)
       case .exec(let number): handleExecDeadline(execNumber: number, at: due.instant, into: &out)
       case .program(let id): handleNetworkProgramTimer(id, at: due.instant, into: &out)
       case .push(let id): submitPushToRegistry(id, at: due.instant, into: &out)
@@ -146,6 +150,12 @@ struct EngineVolatileState: Sendable {
   /// The host ports that the routing mesh has reserved.
   var meshPorts: SortedMap<HostPort, Bool> = [:]
   var deadlines = DeadlineHeap<EngineTimerOwner>()
+  /// The containers whose health check sleeps, each with the time of the first step that has not been replayed.
+  var sleepingChecks: DeadlineHeap<ContainerNumber> = DeadlineHeap()
+  /// The container and the time of the read-only health check that started last.
+  var latestReadOnlyCheck: (container: ContainerNumber, instant: Instant)?
+  /// The changes that are waiting to be collected by `drainChanges`.
+  var changes: [EngineChange] = []
   var events = ChunkedList<EngineEvent>()
   var watches: SortedMap<ContainerNumber, AttachedClientCounts> = [:]
   var eventFollowers = 0
@@ -203,6 +213,7 @@ struct AttachedClientCounts: Sendable {
 /// Identifies the container, exec, pull, push or network program that one of the engine's timers belongs to.
 enum EngineTimerOwner: Hashable, Comparable, Sendable {
   case container(ContainerNumber)
+  case healthCheck(ContainerNumber)
   case exec(Int)
   case pull(ImagePullID)
   case push(ImagePushID)
@@ -217,6 +228,7 @@ enum EngineTimerOwner: Hashable, Comparable, Sendable {
     case .pull(let id): (2, id.number)
     case .push(let id): (3, id.number)
     case .program(let id): (4, id.number)
+    case .healthCheck(let number): (5, number.raw)
     }
   }
 }

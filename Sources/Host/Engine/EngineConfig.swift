@@ -46,6 +46,8 @@ public struct EngineConfig: Sendable {
   /// In this mode, tasks stop without the task runner's delay, and unhealthy tasks stop immediately. Stopped tasks do
   /// not release their networks, and updates proceed in slot order.
   public var behavesAsInFormat1 = false
+  /// Whether probes and health checks sleep while their outcome is known. Only tests that compare results turn it off.
+  public var skipsDecidedWork: Bool = true
   /// The maximum total size of all container logs, in bytes. Beyond it, the largest log loses its oldest lines.
   public var logSpace = 128 << 20
   /// The number of bytes that containers can write to files and volumes before the disk is full.

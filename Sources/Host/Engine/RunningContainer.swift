@@ -42,6 +42,8 @@ struct RunningContainer: Sendable {
   var endedAt: Instant?
   var probe: HealthProbe?
   var nextProbe: Instant?
+  /// The last run of a read-only health check, unless it has failed or the container has changed since it began.
+  var recordedCheck: RecordedHealthCheck?
   /// The servers that the container provides while its main process is up.
   var services: [ContainerServiceDefinition] = []
   /// The server programs, keyed by their index in `services`. Each is created on first use.
@@ -68,17 +70,19 @@ struct RunningContainer: Sendable {
   /// Whether any of the simulated servers in `services` has been started.
   var hasStartedServices: Bool { servers.contains { $0.key != Engine.dependencyServerIndex } }
 
-  /// The time of the container's next timer, if any.
+  /// The time of the container's next timer, if any. Its health check has a timer of its own.
   var nextDeadline: Instant? {
     switch phase {
     case .starting(let instant): instant == .distantFuture ? nil : instant
     case .ending(_, let instant): instant
     case .running:
-      pausedAt != nil
-        ? killAt
-        : earliest(
-          earliest(hungAt == nil ? process?.nextDeadline : nil, killAt), earliest(nextProbe, probe?.nextDeadline))
+      earliest(pausedAt == nil && hungAt == nil ? process?.nextDeadline : nil, killAt)
     }
+  }
+
+  /// The time at which the health check is next started or continued, if there is one.
+  var nextHealthCheckStep: Instant? {
+    phase == .running && pausedAt == nil ? earliest(nextProbe, probe?.nextDeadline) : nil
   }
 }
 

@@ -37,6 +37,8 @@ struct DependencyChecker: Sendable {
   private struct DependencyCheck: Sendable {
     let needs: [StandInBehavior.RequiredService]
     let startedAt: Instant
+    /// The ID of the probe's request that started the check. A probe's request shares only its own checks.
+    let probeRequestID: Int?
     var progress: [DependencyProbeState]
     var clients: [SocketID] = []
     var isMet: Bool?
@@ -71,10 +73,14 @@ struct DependencyChecker: Sendable {
     if needs.isEmpty { return true }
     let oldestShared = context.now - Self.sharingWindow
     checks.removeAll { $0.isMet != nil && $0.startedAt < oldestShared }
-    let index = checks.lastIndex { $0.startedAt >= oldestShared && $0.needs == needs } ?? checks.count
+    let requestID = context.programEnvironment.probeRequest?.id
+    let index =
+      checks.lastIndex { $0.startedAt >= oldestShared && $0.probeRequestID == requestID && $0.needs == needs }
+      ?? checks.count
     if index == checks.count {
       let progress = needs.map { startProbing($0, context: context, into: &out) }
-      checks.append(DependencyCheck(needs: needs, startedAt: context.now, progress: progress))
+      checks.append(
+        DependencyCheck(needs: needs, startedAt: context.now, probeRequestID: requestID, progress: progress))
       _ = finishCheckIfDecided(atIndex: index, at: context.now, into: &out)
     }
     if checks[index].isMet == nil { checks[index].clients.append(client) }

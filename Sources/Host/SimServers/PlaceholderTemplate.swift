@@ -69,6 +69,20 @@ public struct PlaceholderTemplate: Hashable, Sendable, ExpressibleByStringLitera
 
   public init(stringLiteral text: String) { self.init(text) }
 
+  /// Whether the text may differ between two equal requests, because it has a time, a counter or the client's port.
+  var variesBetweenRequests: Bool {
+    for case .value(let values, _, _) in pieces {
+      for value in values {
+        switch value {
+        case .remote, .number, .identity, .time, .plainTime, .isoTime, .goTime, .requestBack, .requestBackJSON:
+          return true
+        default: break
+        }
+      }
+    }
+    return false
+  }
+
   /// Parses the text between two braces. Returns nil if it is not a placeholder.
   private static func parsePlaceholder(_ bytes: ArraySlice<UInt8>) -> TemplateSegment? {
     var rest = bytes

@@ -15,6 +15,8 @@ public struct SimulatedServer: SimulatedNetworkProgram {
   private var redis: RedisServer?
   private var rows: DatabaseServer?
   private var worker: RunningQueueWorker?
+  /// How many messages may have changed the data of a server other than a web server.
+  private var messageCount: Int = 0
 
   /// Creates a server in its initial state.
   public init(_ description: SimulatedServerDefinition) {
@@ -32,6 +34,8 @@ public struct SimulatedServer: SimulatedNetworkProgram {
   public var nextDeadline: Instant? {
     web?.nextDeadline ?? redis?.nextDeadline ?? rows?.nextDeadline ?? worker?.nextDeadline
   }
+
+  public var answerRevision: Int? { web?.answerRevision ?? messageCount }
 
   /// Returns descriptions of the configured features that are not modelled.
   public func unmodelledFeatures(in context: ProgramEnvironment) -> [String] {
@@ -54,6 +58,7 @@ public struct SimulatedServer: SimulatedNetworkProgram {
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
+    if web == nil, case .received(_, let bytes) = event, !Self.isRedisPing(bytes) { messageCount += 1 }
     if web != nil {
       web?.step(event, in: context, at: now, into: &out)
     } else if redis != nil {
@@ -65,5 +70,9 @@ public struct SimulatedServer: SimulatedNetworkProgram {
     } else if case .finished(let socket) = event {
       out.post(.close(socket))
     }
+  }
+
+  private static func isRedisPing(_ bytes: [UInt8]) -> Bool {
+    bytes.count == 14 && String(decoding: bytes, as: UTF8.self).lowercased() == "*1\r\n$4\r\nping\r\n"
   }
 }

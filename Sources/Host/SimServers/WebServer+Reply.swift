@@ -33,6 +33,12 @@ extension WebServer {
     _ reply: HTTPResponseTemplate, templateContext: TemplateRenderingContext, on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
+    // A probe reads only the status, which is no template.
+    if templateContext.programEnvironment.probeRequest == nil,
+      reply.body.variesBetweenRequests || reply.headers.contains(where: { $0.value.variesBetweenRequests })
+    {
+      answerRevision += 1
+    }
     var head = WebResponseHead(status: reply.status, type: reply.type)
     for header in reply.headers { head.routeHeaders.append((header.name, templateContext.render(header.value))) }
     if let line = reply.line { out.post(.write(.output, templateContext.render(line) + [10])) }

@@ -33,6 +33,8 @@ struct WebServer: Sendable {
   private var deadlines = DeadlineHeap<SocketID>()
   /// The number of requests received so far.
   var requestCount = 0
+  /// See `SimulatedNetworkProgram.answerRevision`.
+  var answerRevision: Int = 0
   var clock = DateHeaderCache()
   var proxy: ReverseProxyState?
   var dependencies = DependencyChecker()
@@ -140,6 +142,7 @@ struct WebServer: Sendable {
       switch next {
       case .request(let request):
         requestCount += 1
+        if site.crash != nil { answerRevision += 1 }
         handleRequest(request, on: socket, in: context, at: now, into: &out)
       case .failure(let failure):
         rejectMalformedRequest(failure, on: socket, in: context, at: now, into: &out)
@@ -195,6 +198,8 @@ struct WebServer: Sendable {
         sendReply(route.reply, templateContext: templateContext, on: socket, into: &out)
         return
       }
+      // The result of a call depends on the data of another service.
+      if !route.calls.isEmpty { answerRevision += 1 }
       exchanges[socket] = PendingRequest(
         request: request, route: route, results: parts, number: requestContext.number,
         delayEndTime: pause > .zero ? now + pause : nil)

@@ -12,6 +12,8 @@ public protocol SimulatedNetworkProgram: Sendable {
   /// The port that the program listens on; nil for a command that does not listen. It is also nil for a container's
   /// server, because the engine keeps track of those ports.
   var openPort: ListeningPort? { get }
+  /// A counter that increases whenever the program may answer a repeated request differently; nil if it always may.
+  var answerRevision: Int? { get }
   /// Advances the program's state machine by one event, and posts the resulting actions to `out`.
   mutating func step(
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
@@ -21,6 +23,8 @@ public protocol SimulatedNetworkProgram: Sendable {
 extension SimulatedNetworkProgram {
   /// By default, a program listens on no port.
   public var openPort: ListeningPort? { nil }
+  /// By default, any event may change a program's answers.
+  public var answerRevision: Int? { nil }
 }
 
 /// A port and protocol on which a program listens.
@@ -50,6 +54,8 @@ public struct ProgramEnvironment {
   public var read: (String) -> [UInt8]?
   /// Returns a directory's entries, or nil if it does not exist.
   public var list: (String) -> [String]?
+  /// The probe's request that has caused the event being handled; nil for any other event.
+  public var probeRequest: ProbeRequest?
 
   public init(
     hostname: String, addresses: [IPv4Address], nameserver: IPv4Address = IPv4Address(127, 0, 0, 11),
@@ -86,6 +92,8 @@ public enum NetworkProgramAction: Sendable, Equatable {
   case resolve(DNSLookup)
   /// Opens a connection. The reply is `.connected` or `.failed`.
   case dial(SocketID, to: SocketAddress, over: TransportProtocol = .tcp)
+  /// Reports that the program has balanced a probe's request across this many backends.
+  case balanced(backendCount: Int)
   /// Sends bytes on a socket.
   case send(SocketID, [UInt8])
   /// Shuts down the sending side of a socket. Data from the peer is still delivered.

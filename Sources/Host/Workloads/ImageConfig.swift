@@ -60,6 +60,9 @@ public struct HealthCheck: Hashable, Sendable {
   /// The number of consecutive failures that make the container unhealthy; default 3.
   public var retries: Int
 
+  /// The interval, with Docker's default in place of zero.
+  public var effectiveInterval: Duration { interval == .zero ? .seconds(30) : interval }
+
   public init(
     test: [String] = [], interval: Duration = .zero, timeout: Duration = .zero, startPeriod: Duration = .zero,
     startInterval: Duration = .zero, retries: Int = 0

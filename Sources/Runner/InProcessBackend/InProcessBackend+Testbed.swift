@@ -59,7 +59,6 @@ extension InProcessBackend: ExperimentBackend {
     let arguments =
       [
         "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
-        "--for=\(LoadTestOptions.maxRequests / Int64(probe.rate))s",
       ] + (probe.needsSuccess ? ["--needs-success"] : [])
     return SimulatedAvailabilityProbe(
       simulation.startCommand(arguments + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)

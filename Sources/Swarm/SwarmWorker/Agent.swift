@@ -138,6 +138,7 @@ public struct Agent: Sendable {
         syncIngressNetwork(with: message.node.value, at: now, engine: &engine, into: &out)
         out.post(.message(message))
       case .subscription(let subscription):
+        engine.replaySkippedHealthChecks(upTo: now)
         let lines = logs.beginSubscription(subscription, tasks: tasks, node: node, engine: &engine)
         publishLogLines(lines, isDone: !subscription.selector.follow, for: subscription.id, into: &out)
       case .unsubscription(let id): logs.endSubscription(id, engine: &engine)

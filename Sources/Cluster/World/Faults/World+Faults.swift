@@ -42,6 +42,8 @@ extension World {
 
   mutating func applyFault(_ timedFault: FaultParser.TimedFault) {
     recordClusterMembership()
+    // A task fault changes only its container, which the engine reports.
+    if case .task = timedFault.fault {} else { wakeProbes(using: .cluster) }
     performFaultOrRemedy(timedFault)
     updateGossipLinks()
     scheduleNetworkEvents(cause: 0)
@@ -133,6 +135,8 @@ extension World {
   /// Recomputes the part of the network or machine state that this fault affects. All active faults are taken into
   /// account, because several may affect the same part.
   mutating func updateFaultEffects(for fault: Fault) {
+    if case .task = fault { return }
+    wakeProbes(using: .cluster)
     switch fault {
     case .cut(let host):
       if faults.contains(fault) { network.disconnect(host) } else { network.reconnect(host, at: now) }

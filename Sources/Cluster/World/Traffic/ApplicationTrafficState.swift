@@ -23,6 +23,8 @@ struct ApplicationTrafficState: Sendable {
   var balancer = RoundRobinBalancer()
   /// The ports that services currently publish on the routing mesh.
   var meshPorts: [RoutingMeshPort] = []
+  /// Whether an endpoint with published ports has changed since `meshPorts` was computed.
+  var areMeshPortsStale: Bool = false
   /// The container that the load balancer chose for the previous attempt to open a connection. It is set only while
   /// that connection is being retried.
   var previousBackend: ContainerID?
@@ -46,6 +48,18 @@ struct ApplicationTrafficState: Sendable {
   var observations: [ObservedTrafficEvent] = []
   /// Cached network views, by node and network.
   var cachedViews = SortedMap<NetworkViewCacheKey, CachedNetworkView>()
+  /// The availability probes of an experiment.
+  var probes: SortedMap<RequestID, ProbeSender> = [:]
+  /// The number of requests that probes have sent rather than skipped.
+  var sentProbeRequests: Int = 0
+  /// For each element that has changed while probes ran, the time by which every node knows of its last change.
+  var changingUntil: [PathElement: Instant] = [:]
+  /// The trace of the probe request that is being sent.
+  var probeTrace: ProbeRequestTrace?
+  /// The instant exchange that the current step belongs to; nil for ordinary traffic.
+  var exchange: InstantExchange?
+  /// The events of the instant exchanges that are under way, in order.
+  var instantEvents: [(event: TrafficEvent, exchange: InstantExchange)] = []
 
   init(rng: SeededRNG) {
     gossip = GossipModel(rng: rng.forked("gossip"))
@@ -54,7 +68,7 @@ struct ApplicationTrafficState: Sendable {
 
   /// Schedules a delivery to a program or an external client.
   mutating func scheduleDelivery(_ delivery: InFlightNetworkEvent, at instant: Instant) {
-    schedule.append((.deliver(deliveries.insert(delivery)), instant))
+    scheduleEvent(.deliver(deliveries.insert(delivery)), at: instant)
   }
 }
 
@@ -76,6 +90,8 @@ enum TrafficEvent: BitwiseCopyable, Sendable {
   case resend(SimulatedConnectionID, fromCaller: Bool)
   /// A timer of a program running directly on a machine fires.
   case hostCommandDue(RequestID)
+  /// A probe's request is due or times out.
+  case probeDue(RequestID)
   /// Part of an Engine API request arrives at a machine's Docker engine. The request comes from a program that runs
   /// inside the lab.
   case guestInputArrives(RequestID)
@@ -225,9 +241,11 @@ struct NetworkViewCacheKey: Hashable, Comparable, Sendable {
   static func < (a: NetworkViewCacheKey, b: NetworkViewCacheKey) -> Bool { (a.node, a.network) < (b.node, b.network) }
 }
 
-/// A cached network view, with the revisions of the endpoint table and gossip state that it was built from.
+/// A node's view of a network, with what is needed to tell whether it is still current.
 struct CachedNetworkView: Sendable {
   var view: NodeViewOfSwarmNetwork
-  var endpoints: UInt64
-  var gossip: UInt64
+  var builtAt: Instant
+  /// The time at which gossip next changes the view.
+  var validUntil: Instant
+  var gossipRevision: UInt64
 }

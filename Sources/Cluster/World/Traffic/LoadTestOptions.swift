@@ -20,7 +20,7 @@ public struct LoadTestOptions: Sendable, Equatable {
   /// Whether the load test only opens connections and sends no requests, as for `tcp://` URLs. A successful connection
   /// then counts as a response.
   public var onlyConnects: Bool = false
-  /// Whether to print the number and failure reason of each lost request instead of a report.
+  /// Whether to run as an experiment's probe, which prints each lost request until it is stopped. See `ProbeSender`.
   public var listsLosses: Bool = false
   /// Whether a request that gets a 3xx or 4xx response also counts as lost. This is useful when the target is behind a
   /// proxy, because a proxy may send such responses while the application is down.
@@ -77,6 +77,9 @@ public struct LoadTestOptions: Sendable, Equatable {
       throw ArgumentError(reason: "load takes one URL: \(LoadTestOptions.usage)")
     }
     try parseURL(url)
+    if listsLosses, IPv4Address(host) == nil {
+      throw ArgumentError(reason: "--list-losses takes an IP address, not '\(host)'")
+    }
     if requests > LoadTestOptions.maxRequests {
       throw ArgumentError(
         reason: "that would be \(requests) requests; at most \(LoadTestOptions.maxRequests) are allowed in one run")

@@ -12,7 +12,11 @@ import Workloads
 extension World {
   /// Performs the pending network calls of a node's programs.
   mutating func performProgramNetworkCalls(from host: HostID) {
+    let outerExchange = traffic.exchange
+    defer { traffic.exchange = outerExchange }
+    let isHealthCheck = self[host].engine.runsReadOnlyHealthCheck(at: now)
     for call in nodeSlots[host].node.drainProgramNetworkRequests() {
+      if isHealthCheck { traffic.exchange = healthCheckExchange(for: call, on: host) }
       switch call {
       case .order(let program, let container, let order):
         performNetworkAction(order, of: .program(host, program), from: .container(host, container))
@@ -26,14 +30,19 @@ extension World {
     _ action: NetworkProgramAction, of sender: InFlightNetworkEvent.Recipient, from origin: TrafficOrigin
   ) {
     if tryForwardToEngineAPI(action, from: sender) { return }
+    // A load balancer's choice for one lookup or connection does not affect the program's next one.
+    let exchange = traffic.exchange
     switch action {
     case .ask(let socket, let request, let streams):
       sendProgramRequestToEngine(request, streamsResponse: streams, for: sender, on: socket, from: origin)
+    case .balanced(let count): _ = traffic.chooseBackendForProbe(among: count)
     case .resolve(let question):
       let (answer, delay) = resolveName(question, from: origin)
       traffic.scheduleDelivery(InFlightNetworkEvent(to: sender, event: .resolved(question, answer)), at: now + delay)
+      traffic.exchange = exchange
     case .dial(let socket, let target, let transport):
       openConnection(sender.connectionEnd(for: socket), from: origin, to: target, over: transport)
+      traffic.exchange = exchange
     case .send(let socket, let bytes): sendSegment(.bytes(bytes), from: sender.connectionEnd(for: socket))
     case .finish(let socket): sendSegment(.finish, from: sender.connectionEnd(for: socket))
     case .close(let socket): closeConnectionEnd(sender.connectionEnd(for: socket), with: .finish)
@@ -73,7 +82,8 @@ extension World {
         flow.path = path
         flow.listener = listener
       }
-      traffic.schedule.append((.arrive(id), now + oneWayLatency(of: path)))
+      let arrival = now + oneWayLatency(of: path)
+      traffic.scheduleEvent(.arrive(id), at: arrival)
     case .refused(let path):
       guard isPathOpen(path) else { return handleBlockedSYN(id, on: path) }
       recordFailedConnectionAttempt(of: id)
@@ -100,7 +110,7 @@ extension World {
     if synCount > 6 {
       failConnection(id, with: .timedOut, at: now + wait)
     } else {
-      traffic.schedule.append((.synDue(id), now + wait))
+      traffic.scheduleEvent(.synDue(id), at: now + wait)
     }
   }
 
@@ -257,8 +267,8 @@ extension World {
       flow[fromCaller].resends += 1
     }
     let resends = traffic.flows[existing: id][fromCaller].resends
-    traffic.schedule.append(
-      (.resend(id, fromCaller: fromCaller), now + .milliseconds(100) * (1 << Int64(min(resends, 10)))))
+    traffic.scheduleEvent(
+      .resend(id, fromCaller: fromCaller), at: now + .milliseconds(100) * (1 << Int64(min(resends, 10))))
   }
 
   mutating func retransmitSegments(on id: SimulatedConnectionID, fromClientSide fromCaller: Bool) {

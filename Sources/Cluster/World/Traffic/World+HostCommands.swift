@@ -12,8 +12,6 @@ import Workloads
 struct RunningHostCommand: Sendable {
   let origin: TrafficOrigin
   var machine: any SimulatedNetworkProgram
-  /// Whether this command is a `load` test that needs to know which container answered each request.
-  var wantsAnswerers: Bool = false
   /// The time of the program's next scheduled wake-up.
   var armed: Instant?
 }
@@ -25,12 +23,11 @@ extension World {
   /// `id`.
   mutating func startHostCommand(_ commandLine: [String], for id: RequestID, at origin: TrafficOrigin) {
     let machine: any SimulatedNetworkProgram
-    var wantsAnswerers = false
     if commandLine.first == "load" {
       do throws(LoadTestOptions.ArgumentError) {
         let plan = try LoadTestOptions(arguments: Array(commandLine.dropFirst()))
+        if plan.listsLosses, let address = IPv4Address(plan.host) { return startProbe(plan, to: address, for: id) }
         machine = LoadGenerator(plan)
-        wantsAnswerers = !plan.listsLosses
       } catch {
         return failHostCommand(id, reason: "load: \(error.reason)", exitCode: 64)
       }
@@ -39,7 +36,7 @@ extension World {
     } else {
       return failHostCommand(id, reason: "\(commandLine.first ?? ""): command not found", exitCode: 127)
     }
-    traffic.hostCommands[id] = RunningHostCommand(origin: origin, machine: machine, wantsAnswerers: wantsAnswerers)
+    traffic.hostCommands[id] = RunningHostCommand(origin: origin, machine: machine)
     deliverEventToHostCommand(id, event: .started)
   }
 
@@ -50,8 +47,7 @@ extension World {
 
   /// Reports to a `load` run which container accepted its connection.
   private mutating func tellLoadTestWhichContainerAnswered(of id: RequestID, on socket: SocketID) {
-    guard traffic.hostCommands.read(id, { $0.wantsAnswerers }) == true,
-      var load = traffic.hostCommands[id]?.machine as? LoadGenerator,
+    guard var load = traffic.hostCommands[id]?.machine as? LoadGenerator,
       let flow = traffic.sockets[.hostCommand(id, socket)],
       let listener = traffic.flows[flow]?.listener, let container = listener.container,
       let name = self[listener.host].engine.container(container)?.name
@@ -65,6 +61,7 @@ extension World {
 
   /// Passes an event to a command that runs directly on a machine, and performs the network actions that it returns.
   mutating func deliverEventToHostCommand(_ id: RequestID, event: NetworkProgramEvent) {
+    if traffic.probes.contains(id) { return deliverEventToProbe(id, event: event) }
     if case .connected(let socket) = event { tellLoadTestWhichContainerAnswered(of: id, on: socket) }
     // Read only the origin: copying the whole command would copy its program's state at every event.
     guard let origin = traffic.hostCommands.read(id, { $0.origin }) else { return }
@@ -100,7 +97,9 @@ extension World {
   /// Removes a network command that runs directly on a machine, and closes its sockets. Called when the command exits
   /// or its client disconnects.
   mutating func endHostCommand(_ id: RequestID) {
-    if traffic.hostCommands.removeValue(id) != nil { closeSockets(of: .hostCommand(id)) }
+    if traffic.hostCommands.removeValue(id) != nil || traffic.probes.removeValue(id) != nil {
+      closeSockets(of: .hostCommand(id))
+    }
   }
 
   private func programEnvironment(at origin: TrafficOrigin) -> ProgramEnvironment {
@@ -126,7 +125,7 @@ extension World {
         return true
       }
       defer { endHostCommand(id) }
-      return traffic.hostCommands[id] != nil
+      return traffic.hostCommands.contains(id) || traffic.probes.contains(id)
     case .request, .fault, .connect, .run, .daemon, .real, .files: return false
     }
   }
@@ -166,9 +165,10 @@ extension World {
     case .hostCommand(let id): deliverEventToHostCommand(id, event: event)
     case .program(let host, let program):
       if nodeSlots[host].isFrozen { return nodeSlots[host].deferredEvents.append(.news(program, event)) }
+      let probeRequest = traffic.exchange?.probeRequest
       mutateNodeAndScheduleEffects(host, cause: cause) { slot, now, _ in
         slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
-          engine.handleNetworkEvent(event, for: program, at: now, into: &out)
+          engine.handleNetworkEvent(event, for: program, causedBy: probeRequest, at: now, into: &out)
         }
       }
     }

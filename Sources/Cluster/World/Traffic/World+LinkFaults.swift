@@ -64,6 +64,7 @@ extension World {
 
   /// Returns the one-way latency of a path: a small delay within the machine plus the latency of each link.
   mutating func oneWayLatency(of networkPath: NetworkPath) -> Duration {
+    if isInstant(networkPath) { return .zero }
     var time = Duration.microseconds(12) + traffic.rng.duration(in: .zero ..< .microseconds(8))
     for leg in networkPath.legs { time += network.travelTime(from: leg.from, to: leg.to, rng: &traffic.rng) }
     if let entrance = networkPath.entrance { time += network.addedLatency(at: entrance.to) }

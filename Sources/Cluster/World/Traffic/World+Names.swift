@@ -9,7 +9,9 @@ import SwarmNode
 extension World {
   /// Resolves a DNS query, and returns the answer and its latency.
   mutating func resolveName(_ question: DNSLookup, from origin: TrafficOrigin) -> (DNSLookupResult, after: Duration) {
-    let quick = Duration.microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100))
+    let quick: Duration =
+      traffic.exchange == nil ? .microseconds(150) + traffic.rng.duration(in: .zero ..< .microseconds(100)) : .zero
+    traffic.recordUse(of: .name(question.name))
     if question.kind == .host, question.name.lowercased() == "localhost" { return (.addresses([.loopback]), quick) }
     let origin = originTreatingNodeContainerAsNode(origin)
     guard case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
@@ -26,7 +28,7 @@ extension World {
       return (.addresses([found]), quick)
     }
     let networks = dnsSearchNetworks(of: container, on: host)
-    if let answer = EmbeddedDNSResolver.answer(question, on: networks, rng: &traffic.rng) {
+    if let answer = askEmbeddedResolver(question, on: networks) {
       if case .addresses(let found) = answer {
         traffic.observations.append(.nameResolved(question.name, found, by: host))
       }
@@ -35,6 +37,19 @@ extension World {
     guard self[host].engine.hasExternalConnectivity(container) else { return (.failure, quick) }
     return resolveViaInternetDNS(
       question, from: origin, localLatency: quick, reportsUnknownAsServerFailure: !networks.isEmpty)
+  }
+
+  /// Asks a container's embedded DNS server. It shuffles its addresses, but for a probe's request it rotates them.
+  private mutating func askEmbeddedResolver(_ question: DNSLookup, on networks: [DNSSearchNetwork]) -> DNSLookupResult?
+  {
+    if traffic.exchange == nil { return EmbeddedDNSResolver.answer(question, on: networks, rng: &traffic.rng) }
+    var rng = traffic.rng
+    let answer = EmbeddedDNSResolver.answer(question, on: networks, rng: &rng)
+    guard case .addresses(let found) = answer, let first = traffic.chooseBackendForProbe(among: found.count) else {
+      return answer
+    }
+    let sorted = found.sorted()
+    return .addresses(Array(sorted[first...] + sorted[..<first]))
   }
 
   /// Resolves a host name as the given machine would. The name may belong to another lab machine, or to a container
@@ -63,6 +78,7 @@ extension World {
       if record.hasSwarmAddresses {
         overlays.append(DNSSearchNetwork(name: record.name, view: networkView(of: record.id, seenFrom: host)))
       } else {
+        traffic.recordUse(of: .node(host))
         let records = self[host].engine.localDNSRecords(of: record.id)
         others.append(DNSSearchNetwork(name: record.name, view: NodeViewOfSwarmNetwork(records, on: host)))
       }

@@ -12,26 +12,49 @@ extension World {
   /// Returns a node's view of a network. The view is built on demand and cached until endpoints or gossip change.
   mutating func networkView(of network: EngineNetworkID, seenFrom node: HostID) -> NodeViewOfSwarmNetwork {
     let key = NetworkViewCacheKey(node: node, network: network)
-    let endpoints = traffic.endpoints.revision
-    let gossip = traffic.gossip.revision
-    if let known = traffic.cachedViews[key], known.endpoints == endpoints, known.gossip == gossip { return known.view }
-    let view = NodeViewOfSwarmNetwork(
-      of: network, from: node, table: traffic.endpoints, gossip: traffic.gossip, at: now)
-    if traffic.gossip.hasConverged(traffic.endpoints, by: now) {
-      traffic.cachedViews[key] = CachedNetworkView(view: view, endpoints: endpoints, gossip: gossip)
+    var cached = traffic.cachedViews[key]
+    if let known = cached,
+      known.gossipRevision != traffic.gossip.revision || known.validUntil <= now
+        || !traffic.endpoints.hasSpread(on: network, by: known.builtAt)
+    {
+      cached = nil
     }
-    return view
+    let current = cached ?? buildNetworkView(for: key)
+    if let limit = traffic.probeTrace?.validUntil { traffic.probeTrace?.validUntil = min(limit, current.validUntil) }
+    return current.view
+  }
+
+  private mutating func buildNetworkView(for key: NetworkViewCacheKey) -> CachedNetworkView {
+    let view = NodeViewOfSwarmNetwork(
+      of: key.network, from: key.node, table: traffic.endpoints, gossip: traffic.gossip, at: now)
+    let built = CachedNetworkView(
+      view: view, builtAt: now, validUntil: traffic.gossip.viewIsStableUntil(onNode: key.node, at: now),
+      gossipRevision: traffic.gossip.revision)
+    traffic.cachedViews[key] = built
+    return built
   }
 
   /// Applies a node's pending endpoint changes to the endpoint table.
   mutating func applyEndpointEvents(of host: HostID) {
-    for news in nodeSlots[host].node.drainEndpointEvents() { traffic.endpoints.apply(news, of: host, at: now) }
+    for event in nodeSlots[host].node.drainEndpointEvents() {
+      handleChangedEndpoints(traffic.endpoints.apply(event, of: host, at: now))
+    }
     updateRoutingMeshPorts()
+  }
+
+  /// Wakes the probes that can reach endpoints whose records have changed.
+  mutating func handleChangedEndpoints(_ records: [EndpointRecord]) {
+    for record in records {
+      if record.service?.ports.isEmpty == false { traffic.areMeshPortsStale = true }
+      if traffic.probes.isEmpty { continue }
+      for element in PathElement.all(of: record) { wakeProbes(using: element, spreadingFor: GossipModel.longestDelay) }
+    }
   }
 
   /// Updates the open routing mesh ports on every node. A service's published ports open when it gets its first task,
   /// and close when its last task is gone.
   private mutating func updateRoutingMeshPorts() {
+    guard exchange(&traffic.areMeshPortsStale, with: false) else { return }
     let ports = traffic.endpoints.meshPorts
     if ports == traffic.meshPorts { return }
     traffic.meshPorts = ports

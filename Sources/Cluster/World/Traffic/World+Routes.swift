@@ -162,6 +162,7 @@ extension World {
     _ network: EngineNetworkID, from address: IPv4Address, on host: HostID, to target: SocketAddress,
     over transport: TransportProtocol
   ) -> ConnectionRoutingResult {
+    traffic.recordUse(of: .address(target.ip))
     let picture = networkView(of: network, seenFrom: host)
     if let rotation = picture.serviceBackends(forVirtualIP: target.ip) {
       guard let endpoint = pickLoadBalancerBackend(from: rotation, on: network, at: host) else {
@@ -186,7 +187,14 @@ extension World {
     {
       return endpoint
     }
-    guard let endpoint = traffic.balancer.nextBackend(of: rotation, on: network, at: host) else { return nil }
+    var chosen: NodeViewOfSwarmNetwork.GossipedEndpoint?
+    if traffic.exchange?.probeRequest == nil {
+      chosen = traffic.balancer.nextBackend(of: rotation, on: network, at: host)
+    } else {
+      let enabled = rotation.endpoints.filter { !$0.isDisabled }
+      chosen = traffic.chooseBackendForProbe(among: enabled.count).map { enabled[$0] }
+    }
+    guard let endpoint = chosen else { return nil }
     traffic.observations.append(.loadBalanced(by: host, to: endpoint.record.container, on: endpoint.owner))
     return endpoint
   }
@@ -212,6 +220,7 @@ extension World {
     _ target: SocketAddress, onNetwork record: EngineNetwork, on host: HostID, over transport: TransportProtocol,
     from source: IPv4Address
   ) -> ConnectionRoutingResult {
+    traffic.recordUse(of: .node(host))
     guard let container = self[host].engine.container(at: target.ip, on: record.id) else { return .noRoute }
     return routeToListener(
       on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: NetworkPath())
@@ -226,6 +235,7 @@ extension World {
       return routeToHostPort(
         machine, at: SocketAddress(address(of: machine), number), over: transport, from: source, pathSoFar: pathSoFar)
     }
+    traffic.recordUse(of: .container(container))
     let port = ContainerPort(number, transport)
     guard self[host].engine.isListening(container, on: port) else { return .refused(pathSoFar) }
     return .reached(ConnectionDestination(host: host, container: container, port: port, source: source), pathSoFar)
@@ -239,6 +249,7 @@ extension World {
     pathSoFar: NetworkPath
   ) -> ConnectionRoutingResult {
     if !isPoweredOn(host) { return .silence }
+    traffic.recordUse(of: .publishedPort(target.port))
     if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
       let mesh = networkView(of: ingress, seenFrom: host).routingMeshBackends(
         forPublishedPort: target.port, over: transport)
@@ -250,6 +261,7 @@ extension World {
       return routeToOverlayEndpoint(
         endpoint, port: mesh.port, over: transport, from: source, on: host, pathSoFar: pathSoFar.balanced)
     }
+    traffic.recordUse(of: .node(host))
     let published = self[host].engine.publishedPortTarget(of: target.port, over: transport, at: target.ip)
     if let published {
       // Traffic from the machine itself or from its bridges appears to come from the bridge's gateway.

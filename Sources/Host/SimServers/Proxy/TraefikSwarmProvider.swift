@@ -13,6 +13,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   var nextPoll: Instant?
   /// The response to the services request, held until the tasks response arrives.
   private var services: [UInt8]?
+  /// The responses from which the routes were built, unless building them logged an error.
+  private var appliedResponses: [[UInt8]] = []
 
   init(kind: ReverseProxyKind, settings: TraefikSettings, fromFiles: TraefikSettings, assumesValidClients: Bool) {
     self.kind = kind
@@ -62,7 +64,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   }
 
   /// Handles the Docker API's response to the request for services or for tasks. Returns the new proxy configuration
-  /// once both responses have arrived.
+  /// once both responses have arrived, unless they are the same as last time.
   fileprivate mutating func buildConfigIfResponsesComplete(
     _ response: EngineResponse?, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
@@ -81,6 +83,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       out.post(.write(.output, Array("ERR Provider error, retrying error=\"\(cause)\" providerName=swarm\n".utf8)))
       return nil
     }
+    if appliedResponses == [listed, response.body] { return nil }
+    let loggedBefore = out.actions.count
     let tasks = (try? JSON.parse(response.body))?.array?.filter { $0["Status"]["State"] == "running" } ?? []
     var labels = TraefikSettings()
     var upstreams = [UpstreamServerGroup]()
@@ -89,6 +93,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
         forService: service, tasks: tasks.filter { $0["ServiceID"] == service["ID"] }, in: context, labels: &labels,
         upstreams: &upstreams, into: &out)
     }
+    appliedResponses = out.actions.count == loggedBefore ? [listed, response.body] : []
     return buildConfig(labels: labels, upstreams: upstreams)
   }
 

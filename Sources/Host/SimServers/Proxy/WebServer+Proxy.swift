@@ -47,6 +47,7 @@ extension WebServer {
     case .answered(_, let response):
       if let config = proxy?.config {
         proxy?.config = config.updatedWithDockerAPIResponse(response, in: context, at: now, into: &out)
+        if proxy?.config.routes != config.routes || proxy?.config.upstreams != config.upstreams { answerRevision += 1 }
       }
       reportUnmodelledFeatures(into: &out)
     case .connected(.outgoing(let number)):
@@ -107,6 +108,7 @@ extension WebServer {
     into out: inout Outbox<NetworkProgramAction>
   ) {
     let found = if case .addresses(let addresses) = answer { addresses.sorted() } else { [IPv4Address]() }
+    if proxy?.addresses[name] != found { answerRevision += 1 }
     proxy?.addresses[name] = found
     if proxy?.awaitedNames.contains(name) == true {
       proxy?.awaitedNames.removeAll { $0 == name }
@@ -285,8 +287,13 @@ extension WebServer {
       }
     }
     let main = upstreamAddresses(ofBackupServers: false)
-    let counter = proxy?.roundRobinCounters[upstream.name] ?? 0
-    proxy?.roundRobinCounters[upstream.name] = counter + 1
+    var counter = proxy?.roundRobinCounters[upstream.name] ?? 0
+    if let request = context.probeRequest, !main.isEmpty {
+      counter = request.backendIndex(among: main.count)
+      out.post(.balanced(backendCount: main.count))
+    } else if !main.isEmpty {
+      proxy?.roundRobinCounters[upstream.name] = counter + 1
+    }
     let ordered =
       main.indices.map { main[(counter + $0) % main.count] } + upstreamAddresses(ofBackupServers: true)
     proxy?.forwards[existing: socketNumber].untried = Array(ordered.prefix(upstream.triesNext ? .max : 1))

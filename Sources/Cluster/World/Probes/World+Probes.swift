@@ -1,0 +1,125 @@
+import Dataplane
+import Engine
+import EngineAPI
+import EngineTypes
+import SimBase
+import SimKernel
+import SimSockets
+import SwarmNode
+import Workloads
+
+/// Runs the availability probes of an experiment, and wakes them when something on their paths changes.
+///
+/// A probe's request is an instant exchange (see `InstantExchange`). If it ends in the instant in which it was sent,
+/// nothing can have changed on its way, and its outcome holds until one of its `PathElement`s changes. Any other request,
+/// such as one that times out or crosses a slow link, is simulated every time.
+extension World {
+  mutating func startProbe(_ plan: LoadTestOptions, to address: IPv4Address, for id: RequestID) {
+    // Changes are recorded only while there are probes, so an earlier one may still be spreading.
+    if traffic.probes.isEmpty {
+      traffic.changingUntil = [.cluster: traffic.endpoints.lastChange + GossipModel.longestDelay]
+    }
+    let offset = Duration.nanoseconds(1 + Int64(id.number % 1_000))
+    traffic.probes[id] = ProbeSender(plan, address: address, offset: offset, at: now)
+    scheduleWakeUp(ofProbe: id)
+  }
+
+  /// Ends a probe's requests that have timed out, and sends the one that is due.
+  mutating func wakeProbe(_ id: RequestID) {
+    guard traffic.probes.read(id, { $0.scheduledWakeTime }) == now else { return }
+    traffic.probes[existing: id].scheduledWakeTime = nil
+    var actions = Outbox<NetworkProgramAction>()
+    while let result = traffic.probes[existing: id].client.endTimedOutRequest(at: now, into: &actions) {
+      printIfLost(traffic.probes[existing: id].outcome(of: result), number: result.number, ofProbe: id)
+    }
+    perform(&actions, ofProbe: id)
+    if let (number, outcome) = traffic.probes[existing: id].takeDueRequest(at: now) {
+      if let outcome { printIfLost(outcome, number: number, ofProbe: id) } else { sendRequest(number, ofProbe: id) }
+    }
+    scheduleWakeUp(ofProbe: id)
+  }
+
+  mutating func deliverEventToProbe(_ id: RequestID, event: NetworkProgramEvent) {
+    var actions = Outbox<NetworkProgramAction>()
+    if let result = traffic.probes[existing: id].client.handle(event, into: &actions) {
+      let outcome = traffic.probes[existing: id].outcome(of: result)
+      if traffic.probeTrace?.probe == id, traffic.probeTrace?.number == result.number {
+        traffic.probeTrace?.outcome = outcome
+      }
+      printIfLost(outcome, number: result.number, ofProbe: id)
+    }
+    perform(&actions, ofProbe: id)
+  }
+
+  private mutating func sendRequest(_ number: Int, ofProbe id: RequestID) {
+    var actions = Outbox<NetworkProgramAction>()
+    traffic.probes.update(id) {
+      $0.client.beginRequest(number, to: $0.address, at: $0.nominalTime(ofRequest: number), into: &actions)
+    }
+    traffic.sentProbeRequests += 1
+    traffic.probeTrace = ProbeRequestTrace(probe: id, number: number)
+    traffic.exchange = InstantExchange(
+      at: now, probeRequest: ProbeRequest(id: traffic.sentProbeRequests, number: number))
+    perform(&actions, ofProbe: id)
+    finishInstantExchanges()
+    guard let trace = traffic.probeTrace.take(), plan.engine.skipsDecidedWork, trace.isComplete, trace.validUntil > now,
+      trace.elements.allSatisfy({ traffic.changingUntil[$0].map { $0 < now } ?? true })
+    else { return }
+    traffic.probes[existing: id].remember(trace)
+  }
+
+  private mutating func perform(_ actions: inout Outbox<NetworkProgramAction>, ofProbe id: RequestID) {
+    for action in actions.drain() { performNetworkAction(action, of: .hostCommand(id), from: .outside) }
+  }
+
+  private mutating func printIfLost(_ outcome: ProbeOutcome, number: Int, ofProbe id: RequestID) {
+    guard case .lost(let reason) = outcome else { return }
+    emitCommandOrConnectionOutput(.wrote(id, .output, Array("\(number) \(reason)\n".utf8)))
+  }
+
+  private mutating func scheduleWakeUp(ofProbe id: RequestID) {
+    guard let due = traffic.probes[existing: id].nextDeadline else { return }
+    if let scheduled = traffic.probes[existing: id].scheduledWakeTime, scheduled <= due { return }
+    traffic.probes[existing: id].scheduledWakeTime = due
+    traffic.schedule.append((.probeDue(id), due))
+  }
+
+  // MARK: Changes
+
+  /// Wakes the probes whose paths have an element that has changed. No outcome that depends on the element is kept until
+  /// `delay` has passed, in which time gossip carries the change to the other nodes.
+  mutating func wakeProbes(using element: PathElement, spreadingFor delay: Duration = .zero) {
+    if traffic.probes.isEmpty { return }
+    traffic.changingUntil[element] = max(now + delay, traffic.changingUntil[element] ?? now)
+    for id in traffic.probes.keys where traffic.probes[existing: id].dependsOn(element) {
+      traffic.probes[existing: id].forgetOutcomes(at: now)
+      scheduleWakeUp(ofProbe: id)
+    }
+  }
+
+  /// Collects the changes of a node's engine, and wakes the probes that they affect.
+  mutating func wakeProbes(afterChangesAt host: HostID) {
+    let changes = nodeSlots[host].node.mutateEngineWithoutEvents { $0.drainChanges() }
+    if traffic.probes.isEmpty { return }
+    wakeProbes(using: .node(host))
+    for change in changes {
+      switch change {
+      case .container(let id): wakeProbes(using: .container(id))
+      case .routingMesh: wakeProbes(using: .cluster)
+      }
+    }
+  }
+
+  /// Wakes the sleeping health checks of a node, before something outside its engine affects its containers.
+  mutating func wakeHealthChecks(of host: HostID) {
+    guard self[host].engine.hasSleepingHealthChecks else { return }
+    changeEngine(of: host) { engine, now, _ in engine.wakeHealthChecks(at: now) }
+  }
+
+  /// Brings the events, logs and health results of a node's sleeping health checks up to date.
+  mutating func replaySkippedHealthChecks(of host: HostID) {
+    guard self[host].engine.hasSleepingHealthChecks else { return }
+    let now = now
+    nodeSlots[host].node.mutateEngineWithoutEvents { $0.replaySkippedHealthChecks(upTo: now) }
+  }
+}
