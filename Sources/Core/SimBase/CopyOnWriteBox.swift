@@ -9,9 +9,13 @@ public struct CopyOnWriteBox<Value: Sendable>: Sendable {
 
   public init(_ value: Value) { storage = [value] }
 
-  /// The boxed value, read and mutated in place without copying.
+  /// The boxed value, read and mutated in place without copying. In unspecialized code, a `_read` accessor would copy
+  /// the value, and a `_modify` accessor would allocate.
   public var value: Value {
-    _read { yield storage[0] }
-    _modify { yield &storage[0] }
+    unsafeAddress { storage.firstElementAddress }
+    unsafeMutableAddress {
+      storage.withUnsafeMutableBufferPointer { UnsafeMutableRawPointer($0.baseAddress.unsafelyUnwrapped) }
+        .assumingMemoryBound(to: Value.self)
+    }
   }
 }

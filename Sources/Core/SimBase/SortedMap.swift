@@ -5,10 +5,15 @@
 /// search.
 public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// A key and its value. They are stored together so that a chunk is one array, and copying it retains one reference.
-  fileprivate typealias Entry = (key: Key, value: Value)
+  fileprivate struct Entry: Sendable {
+    let key: Key
+    var value: Value
+  }
+
+  fileprivate typealias Chunk = ContiguousArray<Entry>
 
   /// Invariant: no chunk is empty; keys ascend within a chunk and from chunk to chunk.
-  private var chunks: [[Entry]] = []
+  private var chunks: ContiguousArray<Chunk> = []
   /// How many entries there are.
   public private(set) var count = 0
 
@@ -26,45 +31,48 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
   /// The entry with the smallest key.
   public var first: (key: Key, value: Value)? {
-    chunks.first?.first
+    isEmpty ? nil : (chunks[0][0].key, chunks[0][0].value)
   }
 
   /// The entry with the largest key.
   public var last: (key: Key, value: Value)? {
-    chunks.last?.last
+    (chunks.last?.last).map { ($0.key, $0.value) }
   }
 
   /// The value of `key`; nil where there is none. Setting nil removes the entry.
   public subscript(key: Key) -> Value? {
     get {
-      let position = locateKey(key)
-      return position.found ? chunks[position.chunk][position.index].value : nil
+      defer { _fixLifetime(chunks) }
+      return findValue(key)?.pointee
     }
     set {
       let position = locateKey(key)
-      switch (newValue, position.found) {
-      case (let value?, true): chunks[position.chunk][position.index].value = value
-      case (let value?, false): insert(key: key, value: value, chunk: position.chunk, index: position.index)
-      case (nil, true): remove(chunk: position.chunk, index: position.index)
-      case (nil, false): break
+      guard let newValue else {
+        if position.found { remove(chunk: position.chunk, index: position.index) }
+        return
+      }
+      if position.found {
+        chunks[position.chunk][position.index].value = newValue
+      } else {
+        insert(key: key, value: newValue, chunk: position.chunk, index: position.index)
       }
     }
   }
 
   /// Reads part of a value without copying the whole value, which `map[key]?.part` would do.
   public func read<Result>(_ key: Key, _ body: (borrowing Value) -> Result?) -> Result? {
-    let position = locateKey(key)
-    return position.found ? body(chunks[position.chunk][position.index].value) : nil
+    defer { _fixLifetime(chunks) }
+    guard let value = findValue(key) else { return nil }
+    return body(value.pointee)
   }
 
   /// Accesses the value of an existing key in place. Traps if the key is missing.
   ///
   /// The value is borrowed, not copied, so reading one field of a large value changes no reference count.
   public subscript(existing key: Key) -> Value {
-    _read {
-      let position = locateKey(key)
-      precondition(position.found, "no entry for \(key)")
-      yield chunks[position.chunk][position.index].value
+    unsafeAddress {
+      guard let value = findValue(key) else { preconditionFailure("no entry for \(key)") }
+      return value
     }
     _modify {
       let position = locateKey(key)
@@ -115,7 +123,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   public var keys: [Key] {
     var keys: [Key] = []
     keys.reserveCapacity(count)
-    for chunk in chunks { for entry in chunk { keys.append(entry.key) } }
+    forEachEntry { keys.append($0.pointee.key) }
     return keys
   }
 
@@ -123,7 +131,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   public var values: [Value] {
     var values: [Value] = []
     values.reserveCapacity(count)
-    for chunk in chunks { for entry in chunk { values.append(entry.value) } }
+    forEachEntry { values.append($0.pointee.value) }
     return values
   }
 
@@ -133,49 +141,81 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     return Entries(table: self, chunk: position.chunk, index: position.index)
   }
 
+  /// Calls `body` with the address of each entry, in key order.
+  @inline(__always)
+  private func forEachEntry(_ body: (UnsafePointer<Entry>) -> Void) {
+    defer { _fixLifetime(chunks) }
+    for chunk in chunks {
+      let entries = chunk.firstElementAddress
+      for index in 0..<chunk.count { body(entries + index) }
+    }
+  }
+
+  /// Returns the address of the value of `key`, or nil if there is none. The caller must keep `chunks` alive and
+  /// unchanged while it uses the address.
+  @inline(__always)
+  private func findValue(_ key: Key) -> UnsafePointer<Value>? {
+    let position = locateKey(key)
+    if !position.found { return nil }
+    let entry = UnsafeMutablePointer(
+      mutating: chunks.firstElementAddress[position.chunk].firstElementAddress + position.index)
+    // Only an `inout` argument is passed in place; nothing is written.
+    return withUnsafePointer(to: &entry.pointee.value) { UnsafeRawPointer($0) }.assumingMemoryBound(to: Value.self)
+  }
+
+  /// Returns the position of `key`, or the position at which it would be inserted. It reads through addresses, so that
+  /// comparing a key does not copy its value.
   private func locateKey(_ key: Key) -> (chunk: Int, index: Int, found: Bool) {
-    if chunks.isEmpty { return (0, 0, false) }
+    if isEmpty { return (0, 0, false) }
+    defer { _fixLifetime(chunks) }
+    let list = chunks.firstElementAddress
     var low = 0
     var high = chunks.count - 1
     // The last chunk whose first key is not above `key`; the first chunk if there is none.
     while low < high {
       let middle = (low + high + 1) / 2
-      if chunks[middle][0].key <= key { low = middle } else { high = middle - 1 }
+      if key < list[middle].firstElementAddress.pointee.key { high = middle - 1 } else { low = middle }
     }
     let chunk = low
-    let end = chunks[chunk].count
+    let entries = list[chunk].firstElementAddress
+    let end = list[chunk].count
     low = 0
     high = end
     while low < high {
       let middle = (low + high) / 2
-      if chunks[chunk][middle].key < key { low = middle + 1 } else { high = middle }
+      if entries[middle].key < key { low = middle + 1 } else { high = middle }
     }
-    return (chunk, low, low < end && chunks[chunk][low].key == key)
+    return (chunk, low, low < end && entries[low].key == key)
   }
 
   private mutating func insert(key: Key, value: Value, chunk: Int, index: Int) {
+    let entry = Entry(key: key, value: value)
     count += 1
     if chunks.isEmpty {
-      chunks.append([(key, value)])
+      chunks.append([entry])
       return
     }
     // Split a full chunk before inserting, because an array that grows past the limit doubles its capacity.
     if chunks[chunk].count == Self.chunkLimit {
       if chunk == chunks.count - 1 && index == Self.chunkLimit {
         // Keys that come in ascending order leave full chunks behind.
-        chunks.append([(key, value)])
+        chunks.append([entry])
         return
       }
       let cut = Self.chunkLimit / 2
-      let upper = Array(chunks[chunk][cut...])
+      let upper = Chunk(chunks[chunk][cut...])
       chunks[chunk].removeSubrange(cut...)
       chunks.insert(upper, at: chunk + 1)
       if index > cut {
-        chunks[chunk + 1].insert((key, value), at: index - cut)
+        chunks[chunk + 1].insert(entry, at: index - cut)
         return
       }
     }
-    chunks[chunk].insert((key, value), at: index)
+    if index == chunks[chunk].count {
+      chunks[chunk].append(entry)
+    } else {
+      chunks[chunk].insert(entry, at: index)
+    }
   }
 
   private mutating func remove(chunk: Int, index: Int) {
@@ -213,12 +253,12 @@ extension SortedMap {
     SortedMap.storageAddress(of: chunks) == SortedMap.storageAddress(of: other.chunks)
   }
 
-  private static func storageAddresses(of chunks: [[Entry]]) -> [UnsafeRawPointer?] {
+  private static func storageAddresses(of chunks: ContiguousArray<Chunk>) -> [UnsafeRawPointer?] {
     chunks.map { storageAddress(of: $0) }
   }
 
   /// Returns the address of an array's storage. Two live arrays have the same address only if they share storage.
-  private static func storageAddress<Element>(of list: [Element]) -> UnsafeRawPointer? {
+  private static func storageAddress<Element>(of list: ContiguousArray<Element>) -> UnsafeRawPointer? {
     list.withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
   }
 }
@@ -229,7 +269,7 @@ extension SortedMap: Sequence {
 
   /// An iterator over the entries in key order.
   public struct Entries: Sequence, IteratorProtocol {
-    private let chunks: [[Entry]]
+    private let chunks: ContiguousArray<Chunk>
     private var chunk: Int
     private var index: Int
 
@@ -243,8 +283,10 @@ extension SortedMap: Sequence {
     public mutating func next() -> (key: Key, value: Value)? {
       while chunk < chunks.count {
         if index < chunks[chunk].count {
-          defer { index += 1 }
-          return chunks[chunk][index]
+          defer { _fixLifetime(chunks) }
+          let entry = chunks[chunk].firstElementAddress + index
+          index += 1
+          return (entry.pointee.key, entry.pointee.value)
         }
         chunk += 1
         index = 0
