@@ -1,17 +1,17 @@
 /// A min-heap of keyed deadlines, with ties broken by key. Setting a key again moves its deadline.
 ///
 /// A state machine with many deadlines uses this to answer `nextDeadline` in O(1). Moved or cancelled entries stay in
-/// the heap until they reach the top, where their generation identifies them as stale.
+/// the heap until they reach the top, where they are dropped because their key has another deadline, or none.
 public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   private struct Entry: Sendable {
     var instant: Instant
     var key: Key
-    var generation: UInt64
   }
 
   private var heap: [Entry] = []
-  private var live: [Key: (instant: Instant, generation: UInt64)] = [:]
-  private var generation: UInt64 = 0
+  private var live: [Key: Instant] = [:]
+  /// The earliest deadline, or nil while there is none. It is stored because it is read after every event.
+  public private(set) var nextDeadline: Instant?
 
   public init() {}
 
@@ -22,14 +22,12 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   public var first: (instant: Instant, key: Key)? { heap.first.map { ($0.instant, $0.key) } }
 
   /// The deadline of `key`, or nil.
-  public subscript(key: Key) -> Instant? { live[key]?.instant }
+  public subscript(key: Key) -> Instant? { live[key] }
 
   /// Sets or moves the deadline of `key`.
   public mutating func set(_ key: Key, to instant: Instant) {
-    generation += 1
-    live[key] = (instant, generation)
-    heap.append(Entry(instant: instant, key: key, generation: generation))
-    siftUp(from: heap.count - 1)
+    if live.updateValue(instant, forKey: key) == instant { return }
+    push(Entry(instant: instant, key: key))
     dropStaleEntries()
   }
 
@@ -41,11 +39,13 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   public mutating func removeAll() {
     heap.removeAll()
     live.removeAll()
+    nextDeadline = nil
   }
 
   /// Removes and returns the earliest deadline if it is at or before `now`; otherwise returns nil.
   public mutating func popFirst(upTo now: Instant) -> (instant: Instant, key: Key)? {
-    guard let top = heap.first, top.instant <= now else { return nil }
+    guard let nextDeadline, nextDeadline <= now else { return nil }
+    let top = heap[0]
     live[top.key] = nil
     dropStaleEntries()
     return (top.instant, top.key)
@@ -53,41 +53,40 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
 
   /// Removes cancelled and superseded entries from the top of the heap, so that `first` is always a current deadline.
   private mutating func dropStaleEntries() {
-    while let top = heap.first, live[top.key]?.generation != top.generation {
-      let last = heap.removeLast()
-      if !heap.isEmpty {
-        heap[0] = last
-        siftDown(from: 0)
-      }
-    }
+    while !heap.isEmpty && live[heap[0].key] != heap[0].instant { removeTop() }
+    nextDeadline = heap.isEmpty ? nil : heap[0].instant
   }
 
+  @inline(__always)
   private func precedes(_ a: Entry, _ b: Entry) -> Bool {
-    if a.instant != b.instant { return a.instant < b.instant }
-    if a.key != b.key { return a.key < b.key }
-    return a.generation < b.generation
+    a.instant != b.instant ? a.instant < b.instant : a.key < b.key
   }
 
-  private mutating func siftUp(from start: Int) {
-    var child = start
+  /// Adds an entry and sifts it up to its place.
+  private mutating func push(_ entry: Entry) {
+    var child = heap.count
+    heap.append(entry)
     while child > 0 {
       let parent = (child - 1) / 2
-      if !precedes(heap[child], heap[parent]) { return }
-      heap.swapAt(child, parent)
+      if !precedes(entry, heap[parent]) { return }
+      heap[child] = heap[parent]
+      heap[parent] = entry
       child = parent
     }
   }
 
-  private mutating func siftDown(from start: Int) {
-    var parent = start
-    while true {
-      var least = parent
-      for child in [2 * parent + 1, 2 * parent + 2] where child < heap.count && precedes(heap[child], heap[least]) {
-        least = child
-      }
-      if least == parent { return }
-      heap.swapAt(parent, least)
+  /// Replaces the top entry with the last one, and sifts that down to its place.
+  private mutating func removeTop() {
+    let last = heap.remove(at: heap.count - 1)
+    if heap.isEmpty { return }
+    var parent = 0
+    while 2 * parent + 1 < heap.count {
+      var least = 2 * parent + 1
+      if least + 1 < heap.count && precedes(heap[least + 1], heap[least]) { least += 1 }
+      if !precedes(heap[least], last) { break }
+      heap[parent] = heap[least]
       parent = least
     }
+    heap[parent] = last
   }
 }

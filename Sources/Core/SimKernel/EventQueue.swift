@@ -14,6 +14,11 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
     /// The sequence number of the event that caused this event. Zero if the event came from outside the simulation.
     public var cause: UInt64
     public var event: Event
+
+    @inline(__always)
+    fileprivate func isDue(before other: Entry) -> Bool {
+      instant != other.instant ? instant < other.instant : sequence < other.sequence
+    }
   }
 
   /// A 4-ary min-heap of events. It is shallower than a binary heap, and the children of a node share a cache line.
@@ -26,51 +31,46 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
   public var count: Int { heap.count }
 
   /// The time of the next event; nil if the queue is empty.
-  public var nextInstant: Instant? { heap.first.map { Instant(nanoseconds: $0.instant) } }
+  public var nextInstant: Instant? { heap.isEmpty ? nil : Instant(nanoseconds: heap[0].instant) }
 
   /// Schedules an event and returns its number.
   @discardableResult
   public mutating func schedule(_ event: Event, at instant: Instant, causedBy cause: UInt64) -> UInt64 {
     lastSequence += 1
-    heap.append(Entry(instant: instant.nanoseconds, sequence: lastSequence, cause: cause, event: event))
-    var child = heap.count - 1
+    let entry = Entry(instant: instant.nanoseconds, sequence: lastSequence, cause: cause, event: event)
+    var child = heap.count
+    heap.append(entry)
     while child > 0 {
       let parent = (child - 1) / 4
-      if !isEntry(at: child, dueBeforeEntryAt: parent) { break }
-      heap.swapAt(child, parent)
+      if !entry.isDue(before: heap[parent]) { break }
+      heap[child] = heap[parent]
       child = parent
     }
+    heap[child] = entry
     return lastSequence
   }
 
   /// Removes and returns the next event if it is due at or before `limit`.
   public mutating func popFirst(upTo limit: Instant) -> Entry? {
-    guard let top = heap.first, top.instant <= limit.nanoseconds else { return nil }
-    let last = heap.removeLast()
-    if !heap.isEmpty {
-      heap[0] = last
-      siftDown()
-    }
+    if heap.isEmpty || heap[0].instant > limit.nanoseconds { return nil }
+    let top = heap[0]
+    let last = heap.remove(at: heap.count - 1)
+    if !heap.isEmpty { replaceTop(with: last) }
     return top
   }
 
-  private func isEntry(at a: Int, dueBeforeEntryAt b: Int) -> Bool {
-    heap[a].instant != heap[b].instant ? heap[a].instant < heap[b].instant : heap[a].sequence < heap[b].sequence
-  }
-
-  private mutating func siftDown() {
+  /// Overwrites the top of the heap with `entry`, and sifts it down to its place.
+  private mutating func replaceTop(with entry: Entry) {
     var parent = 0
-    while true {
-      let first = 4 * parent + 1
-      if first >= heap.count { return }
-      var least = first
-      for child in first + 1..<Swift.max(first + 1, Swift.min(first + 4, heap.count))
-      where isEntry(at: child, dueBeforeEntryAt: least) {
+    while 4 * parent + 1 < heap.count {
+      var least = 4 * parent + 1
+      for child in least + 1..<Swift.min(least + 4, heap.count) where heap[child].isDue(before: heap[least]) {
         least = child
       }
-      if !isEntry(at: least, dueBeforeEntryAt: parent) { return }
-      heap.swapAt(least, parent)
+      if !heap[least].isDue(before: entry) { break }
+      heap[parent] = heap[least]
       parent = least
     }
+    heap[parent] = entry
   }
 }

@@ -79,7 +79,7 @@ public struct Agent: Sendable {
   public var heldSecrets: [SecretID] { secrets.keys }
 
   /// The earliest deadline of the session or of a task.
-  public var nextDeadline: Instant? { earliest(session.nextDeadline, deadlines.first?.instant) }
+  public var nextDeadline: Instant? { earliest(session.nextDeadline, deadlines.nextDeadline) }
 
   // MARK: Inputs
 

@@ -293,8 +293,8 @@ public struct Dispatcher: LeaderOnlyComponent {
   /// node has been down for 24 hours.
   public var nextDeadline: Instant? {
     earliest(
-      earliest(batch.nextDeadline, heartbeats.first?.instant),
-      earliest(assignmentDeadlines.first?.instant, downNodes.first?.instant))
+      earliest(batch.nextDeadline, heartbeats.nextDeadline),
+      earliest(assignmentDeadlines.nextDeadline, downNodes.nextDeadline))
   }
 
   /// Marks nodes with expired heartbeats as down, and handles the assignments and writes that are due.

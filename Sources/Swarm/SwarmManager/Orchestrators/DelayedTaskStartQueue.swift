@@ -37,7 +37,7 @@ struct DelayedTaskStartQueue: Sendable {
   init() {}
 
   /// The next time at which a replacement task's start delay expires, or its wait for the old task times out.
-  var nextDeadline: Instant? { deadlines.first?.instant }
+  var nextDeadline: Instant? { deadlines.nextDeadline }
   /// Whether any replacement task is ready to be started.
   var hasDue: Bool { !due.isEmpty }
   /// Returns whether this replacement task is still waiting to be started.

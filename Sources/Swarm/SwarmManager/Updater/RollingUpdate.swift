@@ -125,7 +125,7 @@ struct RollingUpdate: Sendable {
   var wantsToWrite: Bool { !steps.isEmpty || !writers.isEmpty }
   /// The time at which the next update delay or the monitoring period ends.
   var nextDeadline: Instant? {
-    if case .monitoring(let end) = phase { end } else { sleepers.first?.instant }
+    if case .monitoring(let end) = phase { end } else { sleepers.nextDeadline }
   }
 
   // MARK: Events

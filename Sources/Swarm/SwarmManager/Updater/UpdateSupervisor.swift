@@ -22,7 +22,7 @@ struct UpdateSupervisor: Sendable {
   init(_ behavior: RollingUpdateFidelity) { self.behavior = behavior }
 
   /// The time at which the next update delay or monitoring period ends.
-  var nextDeadline: Instant? { deadlines.first?.instant }
+  var nextDeadline: Instant? { deadlines.nextDeadline }
   /// Whether an update has something to write.
   var wantsToWrite: Bool { !writers.isEmpty }
   /// Starts, continues or completes the update of a service that has just been reconciled.
