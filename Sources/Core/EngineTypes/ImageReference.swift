@@ -99,7 +99,10 @@ public struct ImageReference: Hashable, Sendable {
   }
 
   /// The last path component of the repository name, such as `http-echo` in `hashicorp/http-echo`.
-  public var lastComponent: String { String(path.split(separator: "/").last ?? "") }
+  public var lastComponent: String {
+    guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return path }
+    return String(path[path.utf8.index(after: slash)...])
+  }
 
   private static func isDigest(_ text: String) -> Bool {
     text.hasPrefix("sha256:") && text.utf8.count == 71

@@ -25,7 +25,8 @@ public func base36Text(_ bytes: [UInt8], width: Int) -> String {
     digits.append(base36Digits[remainder])
   }
   while digits.count < width { digits.append(UInt8(ascii: "0")) }
-  return String(decoding: digits.reversed(), as: UTF8.self)
+  digits.reverse()
+  return String(decoding: digits, as: UTF8.self)
 }
 
 let hexDigits = Array("0123456789abcdef".utf8)
@@ -69,23 +70,26 @@ extension StringProtocol {
 
   /// The text in quotes, as Go's `%q` writes it in errors.
   public var goQuoted: String {
-    var result = "\""
-    for scalar in unicodeScalars {
-      switch scalar {
-      case "\"": result += "\\\""
-      case "\\": result += "\\\\"
-      case "\n": result += "\\n"
-      case "\r": result += "\\r"
-      case "\t": result += "\\t"
-      case "\u{07}": result += "\\a"
-      case "\u{08}": result += "\\b"
-      case "\u{0B}": result += "\\v"
-      case "\u{0C}": result += "\\f"
-      case "\0"..<" ", "\u{7F}": result += "\\x\(hexText([UInt8(scalar.value)]))"
-      default: result.unicodeScalars.append(scalar)
+    var result: [UInt8] = []
+    result.reserveCapacity(utf8.count + 8)
+    result.append(UInt8(ascii: "\""))
+    for byte in utf8 {
+      switch Unicode.Scalar(byte) {
+      case "\"": result += "\\\"".utf8
+      case "\\": result += "\\\\".utf8
+      case "\n": result += "\\n".utf8
+      case "\r": result += "\\r".utf8
+      case "\t": result += "\\t".utf8
+      case "\u{07}": result += "\\a".utf8
+      case "\u{08}": result += "\\b".utf8
+      case "\u{0B}": result += "\\v".utf8
+      case "\u{0C}": result += "\\f".utf8
+      case "\0"..<" ", "\u{7F}": result += "\\x\(hexText([byte]))".utf8
+      default: result.append(byte)
       }
     }
-    return result + "\""
+    result.append(UInt8(ascii: "\""))
+    return String(decoding: result, as: UTF8.self)
   }
 
   /// Pads the string on the right with spaces to `width` characters.
