@@ -9,28 +9,26 @@ import Testing
 
   // MARK: Time
 
-  @Test("Raft ticks occur once a second at the member's own phase, and early wake-ups do nothing") func ticks() throws {
+  @Test("Raft ticks occur once a second at the member's own phase, and early wake-ups do nothing") func ticks() {
     var phases = Set<Instant>()
     for seed in UInt64(1)...20 {
       var member = SingleMemberRig(of: 3, seed: seed)
-      let first = try #require(member.node.nextDeadline)
+      let first = member.node.nextTick
       phases.insert(first)
       #expect(first > .zero && first <= Self.seconds(1))
       member.node.step(.wake, at: first - .nanoseconds(1), rng: &member.rng)
-      #expect(member.node.nextDeadline == first && member.node.electionElapsedTicks == 0)
+      #expect(member.node.nextTick == first && member.node.electionElapsedTicks == 0)
       member.node.step(.wake, at: first, rng: &member.rng)
-      #expect(member.node.nextDeadline == first + .seconds(1) && member.node.electionElapsedTicks == 1)
+      #expect(member.node.nextTick == first + .seconds(1) && member.node.electionElapsedTicks == 1)
     }
     #expect(phases.count == 20)
   }
 
-  @Test("a frozen member gets a single tick when it resumes, and then keeps its original phase") func missedTicks()
-    throws
-  {
+  @Test("a frozen member gets a single tick when it resumes, and then keeps its original phase") func missedTicks() {
     var member = SingleMemberRig(of: 3)
-    let first = try #require(member.node.nextDeadline)
+    let first = member.node.nextTick
     member.node.step(.wake, at: first + .milliseconds(7_300), rng: &member.rng)
-    #expect(member.node.electionElapsedTicks == 1 && member.node.nextDeadline == first + .seconds(8))
+    #expect(member.node.electionElapsedTicks == 1 && member.node.nextTick == first + .seconds(8))
   }
 
   @Test("requests are rejected at once after more than ten ticks without a leader") func lostQuorum() {

@@ -142,9 +142,9 @@ extension Manager {
   /// very large log entries. The interval counts entries, not bytes, so reaching it would take hundreds of restarts.
   /// Meanwhile the saved lab would keep growing and take longer to load.
   private mutating func compactLogIfDue(into out: inout Outbox<ManagerAction>) {
-    guard let spec = store.cluster?.value.spec else { return }
+    guard let interval = store.cluster?.value.spec.snapshotInterval else { return }
     let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
-    guard hasReplayedLog || raft.isSnapshotDue(interval: spec.snapshotInterval) else { return }
+    guard hasReplayedLog || raft.isSnapshotDue(interval: interval) else { return }
     compactionIndex = nil
     let payload = ManagerLogEntry(changes: store.contents)
     guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }

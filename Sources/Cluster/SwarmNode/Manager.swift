@@ -32,7 +32,7 @@ public struct Manager: Sendable {
   /// The batch of Raft output that is waiting for its log records to be written to disk. Raft calls such a batch a
   /// `Ready`.
   var unpersisted: RaftReadyBatch<ManagerLogEntry>?
-  var components: CopyOnWriteBox<LeaderComponents>?
+  var components: LeaderComponentBox?
   /// Whether this manager is a newly elected leader whose first log entry has been proposed but not committed. The
   /// leader components start once that entry is committed.
   var isBootstrapping = false
@@ -178,7 +178,7 @@ public struct Manager: Sendable {
   /// would copy them on every event.
   public mutating func findNextDeadline() -> Instant? {
     if isRemoved { return nil }
-    let next = earliest(raft.nextDeadline, components?.value.findEarliestDeadline())
+    let next = earliest(raft.nextTick, components?.findEarliestDeadline())
     return earliest(next, earliest(leaderPoll, forwardDeadline))
   }
 
@@ -193,14 +193,14 @@ public struct Manager: Sendable {
   /// Runs the timers that are due: Raft ticks, call timeouts and the leader components' deadlines.
   public mutating func runDueTimers(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     if isRemoved { return }
-    if let due = raft.nextDeadline, due <= now {
+    if raft.nextTick <= now {
       _ = raft.step(.wake, at: now, rng: &rng)
       markUnresponsivePeersUnreachable(at: now)
       expireJoinProbes(at: now, into: &out)
     }
     if let due = forwardDeadline, due <= now { expireForwardedCalls(at: now, into: &out) }
     if let due = leaderPoll, due <= now { retryCallsAwaitingLeader(at: now, rng: &rng, into: &out) }
-    if let due = components?.value.findEarliestDeadline(), due <= now {
+    if let due = components?.findEarliestDeadline(), due <= now {
       if let due = components?.value.roles.nextDeadline, due <= now {
         let view = view
         components?.value.roles.view = view
@@ -217,14 +217,16 @@ public struct Manager: Sendable {
   /// Lets the next leader component with pending changes propose them, unless a proposal is in progress.
   mutating func proposeNextComponentWrite(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>)
   {
-    guard pendingProposal == nil, raft.isReadyForProposals else { return }
+    guard components?.isIdle != true, pendingProposal == nil, raft.isReadyForProposals else { return }
     if components == nil {
       if !isBootstrapping { proposeInitialObjectsOrStartLeading(at: now, rng: &rng, into: &out) }
       return
     }
+    var hasPendingWrites = false
     for step in 1...LeaderComponents.count {
       let index = (lastPart + step) % LeaderComponents.count
       guard components?.value.hasPendingWrites(componentAt: index) == true else { continue }
+      hasPendingWrites = true
       let transaction = Transaction(store, version: raft.status.committed, at: now)
       var visitor = LeaderWriteCollector(transaction: transaction, rng: rng)
       components?.value.visitComponent(at: index, with: &visitor)
@@ -239,6 +241,7 @@ public struct Manager: Sendable {
       break
     }
     flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
+    if !hasPendingWrites { components?.markIdle() }
   }
 
   private mutating func proposeInitialObjectsOrStartLeading(
@@ -274,7 +277,7 @@ public struct Manager: Sendable {
     var visitor = LeaderComponentStarter(store: store, now: now, rng: rng)
     fresh.visitAllComponents(with: &visitor)
     rng = visitor.rng
-    components = CopyOnWriteBox(fresh)
+    components = LeaderComponentBox(fresh)
     out.post(.leadershipChanged(isLeading: true))
     retryCallsAwaitingLeader(at: now, rng: &rng, into: &out)
     proposeNextComponentWrite(at: now, rng: &rng, into: &out)
@@ -297,7 +300,7 @@ public struct Manager: Sendable {
   /// Sends the leader components' pending replies and performs their membership changes.
   mutating func flushLeaderComponentOutput(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>)
   {
-    guard components != nil else { return }
+    guard components?.isIdle == false else { return }
     for (ref, reply) in components?.value.dispatcher.drainReplies() ?? [] {
       sendReply(to: ref, reply: .dispatcher(reply), into: &out)
     }

@@ -104,7 +104,7 @@ extension SwarmNode {
     swarm?.lastCall += 1
     let number = swarm?.lastCall ?? 0
     swarm?.agentCalls[number] = callKind
-    let caller = RPCCallerIdentity(node: nodeID, ip: advertisedIP)
+    let caller = RPCCallerIdentity(node: swarm?.identity?.node, ip: swarm?.advertisedIP ?? "")
     switch channel {
     case .remote(let connection, _):
       uplink.send(.call(number, .dispatcher(call), caller), on: connection)
@@ -212,7 +212,6 @@ extension SwarmNode {
   }
 
   mutating func runDueSwarmTimers(at now: Instant) {
-    if swarm == nil { return }
     if let due = swarm?.agent?.nextDeadline, due <= now {
       var actions = Outbox<AgentRequestToNode>()
       // A heartbeat must not touch the engine, which may be shared copy-on-write with snapshots of the node.

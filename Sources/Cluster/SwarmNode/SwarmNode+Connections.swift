@@ -9,8 +9,9 @@ import SwarmWorker
 
 /// Routes connection events to the component that each connection belongs to.
 extension SwarmNode {
-  /// Returns whether this node's certificate has expired, so that it can neither make nor accept connections.
-  func isOwnCertificateExpired(at now: Instant) -> Bool {
+  /// Returns whether this node's certificate has expired, so that it can neither make nor accept connections. It is
+  /// `mutating` only so that Swift does not copy the node to call it.
+  mutating func isOwnCertificateExpired(at now: Instant) -> Bool {
     if let end = swarm?.identity?.certificate.notAfter { end < now } else { false }
   }
 

@@ -194,7 +194,7 @@ public struct SwarmNode: Sendable {
   /// does not copy the swarm state to read it.
   public mutating func findNextDeadline() -> Instant? {
     if !isUp { return nil }
-    return earliest(engine.nextDeadline, swarm?.findNextDeadline())
+    return earliest(docker.value.nextDeadline, swarm?.findNextDeadline())
   }
 
   // MARK: Inputs
@@ -344,7 +344,7 @@ public struct SwarmNode: Sendable {
 
   /// Advances the engine to the current time and delivers the resulting events.
   mutating func advanceEngineClock(to now: Instant) {
-    guard let due = engine.nextDeadline, due <= now else { return }
+    guard let due = docker.value.nextDeadline, due <= now else { return }
     var out = Outbox<EngineClientNotification>()
     engine.advance(to: now, into: &out)
     deliverEngineNotices(&out, at: now)

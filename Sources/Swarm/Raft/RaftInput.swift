@@ -2,7 +2,7 @@ import SimBase
 
 /// An input to the Raft state machine.
 public enum RaftInput<Payload: Sendable>: Sendable {
-  /// The member's `nextDeadline` has been reached, so its logical clock advances by one tick.
+  /// The member's `nextTick` has been reached, so its logical clock advances by one tick.
   case wake
   /// A message from another member has arrived. Check it with `RaftNode.handlingDecision(for:)` before passing it in.
   case message(RaftMessage<Payload>)

@@ -53,7 +53,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// The member list as of the last applied entry.
   var membership: RaftMembership<Payload>
   var ticksWithoutLeader = 0
-  var nextTick: Instant
+  /// The time of the next tick, when the caller must call `step(.wake, …)`.
+  public internal(set) var nextTick: Instant
   /// Whether this member starts an election immediately once it finds that it is the cluster's only member.
   var campaignsIfAlone = false
 
@@ -159,9 +160,6 @@ public struct RaftNode<Payload: Sendable>: Sendable {
       }
     }
   }
-
-  /// The time of the next tick, when the caller must call `step(.wake, …)`. Never nil.
-  public var nextDeadline: Instant? { nextTick }
 
   /// Processes an input. Its effects appear in the next `RaftReady`.
   ///

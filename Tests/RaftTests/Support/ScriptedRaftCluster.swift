@@ -180,7 +180,7 @@ struct ScriptedRaftCluster {
   }
 
   private mutating func tick(_ id: RaftID) {
-    guard let deadline = members[existing: id].node?.nextDeadline else { return }
+    guard let deadline = members[existing: id].node?.nextTick else { return }
     members.update(id) { _ = $0.node?.step(.wake, at: deadline, rng: &rng) }
   }
 

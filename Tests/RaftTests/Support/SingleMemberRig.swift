@@ -53,7 +53,7 @@ struct SingleMemberRig {
 
   mutating func tick(_ count: Int = 1) {
     for _ in 0..<count {
-      if let deadline = node.nextDeadline { node.step(.wake, at: deadline, rng: &rng) }
+      node.step(.wake, at: node.nextTick, rng: &rng)
     }
   }
 

@@ -165,7 +165,7 @@ struct Storm {
   private mutating func started(_ place: Int) {
     seats[place].life += 1
     let life = seats[place].life
-    if let deadline = seats[place].node?.nextDeadline { queue.plan(.wake(place, life: life), at: deadline) }
+    if let deadline = seats[place].node?.nextTick { queue.plan(.wake(place, life: life), at: deadline) }
     watch(place)
     proceed(place)
   }
@@ -213,7 +213,7 @@ struct Storm {
     case .wake(let place, let life):
       if !isDue(event, place, life) { return }
       step(place, .wake)
-      if let deadline = seats[place].node?.nextDeadline { queue.plan(.wake(place, life: life), at: deadline) }
+      if let deadline = seats[place].node?.nextTick { queue.plan(.wake(place, life: life), at: deadline) }
     case .saved(let place, let life): if isDue(event, place, life) { finish(place) }
     case .snapshotSaved(let place, let life): if isDue(event, place, life) { compact(place) }
     case .deliver(let slot): deliver(slot)
