@@ -107,8 +107,8 @@ public struct CAServer: LeaderOnlyComponent {
       }
       requests.append(IssueCertificateRequest(ref: ref, csr: csr, role: role, availability: availability))
     case .status(let node):
-      waiting.append((ref, node))
-      replyToWaitingStatusCalls(in: store)
+      // The other waiting calls were checked at the last commit, and only a commit can finish their requests.
+      replyOrWait(toStatusCall: ref, about: node, in: store)
     }
   }
 
@@ -176,7 +176,10 @@ public struct CAServer: LeaderOnlyComponent {
 
   /// Replies to the status calls whose certificate requests have finished.
   public mutating func didObserveCommit(in store: Store, at now: Instant, rng: inout SeededRNG) {
-    replyToWaitingStatusCalls(in: store)
+    if waiting.isEmpty { return }
+    let calls = waiting
+    waiting = []
+    for call in calls { replyOrWait(toStatusCall: call.ref, about: call.node, in: store) }
   }
 
   private func needsSignedCertificate(for node: Node) -> Bool {
@@ -184,24 +187,20 @@ public struct CAServer: LeaderOnlyComponent {
       || (node.certificate.state == .pending && node.spec.membership == .accepted)
   }
 
-  private mutating func replyToWaitingStatusCalls(in store: Store) {
-    if waiting.isEmpty { return }
-    var still: [(ref: ManagerRPCID, node: NodeID)] = []
-    for call in waiting {
-      guard let node = store.nodes[call.node]?.value, let cluster = store.cluster?.value else {
-        replies.append((call.ref, .refused(SwarmControlAPIError(.notFound, "NotFound"))))
-        continue
-      }
-      switch node.certificate.state {
-      case .issued, .failed, .rotate:
-        let isOfRoot = node.certificate.issued.issuer == cluster.rootCA.digest
-        let trust = NodeTLSInfo(
-          root: cluster.rootCA.certificate, issuer: isOfRoot ? cluster.rootCA : cluster.signingCA)
-        replies.append((call.ref, .status(node.certificate, trust)))
-      case .unknown, .renew, .pending: still.append(call)
-      }
+  /// Replies to a status call if the node's certificate request has finished. Otherwise adds the call to `waiting`.
+  private mutating func replyOrWait(toStatusCall ref: ManagerRPCID, about id: NodeID, in store: Store) {
+    guard let node = store.nodes[id], let cluster = store.cluster else {
+      replies.append((ref, .refused(SwarmControlAPIError(.notFound, "NotFound"))))
+      return
     }
-    waiting = still
+    switch node.value.certificate.state {
+    case .issued, .failed, .rotate:
+      let root = cluster.value.rootCA
+      let isOfRoot = node.value.certificate.issued.issuer == root.digest
+      let trust = NodeTLSInfo(root: root.certificate, issuer: isOfRoot ? root : cluster.value.signingCA)
+      replies.append((ref, .status(node.value.certificate, trust)))
+    case .unknown, .renew, .pending: waiting.append((ref, id))
+    }
   }
 
   /// Whether there is a request to store or to sign.
@@ -220,10 +219,13 @@ public struct CAServer: LeaderOnlyComponent {
     signing.removeFirst(count)
     hasSigned = count < done.count
     rotation.writeChanges(&tx, rng: &rng)
-    while !requests.isEmpty && !tx.isFull {
-      let request = requests.removeFirst()
+    var storedCount = 0
+    while storedCount < requests.count && !tx.isFull {
+      let request = requests[storedCount]
+      storedCount += 1
       if let node = storeCertificateRequest(request, in: &tx, rng: &rng) { answered.append((request.ref, node)) }
     }
+    requests.removeFirst(storedCount)
   }
 
   /// Replies to each node whose certificate request has just been committed to the store. The node can then ask for the
