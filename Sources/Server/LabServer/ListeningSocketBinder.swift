@@ -47,56 +47,92 @@ package struct ListeningSocketBinder: Sendable {
     var channels: [[any Channel]] = []
   }
 
+  /// A listener that is yet to be bound.
+  private struct ListenerRequest: Sendable {
+    var address: ListenerAddress
+    var policy: ListenerAccessPolicy
+  }
+
+  private enum ListenerAddress: Sendable {
+    case path(String)
+    /// An IP address and a port. Port 0 picks a free one.
+    case tcp(String, Int)
+
+    /// Returns the error to report when this address could not be bound.
+    func labError(for error: any Error) -> LabError {
+      switch self {
+      case .path(let path): .cannotListen(path, reason: ListeningSocketBinder.errorMessage(error))
+      case .tcp(let ip, let port) where (error as? IOError)?.errnoCode == EADDRINUSE: .addressInUse("\(ip):\(port)")
+      case .tcp(let ip, let port): .cannotListen("\(ip):\(port)", reason: ListeningSocketBinder.errorMessage(error))
+      }
+    }
+  }
+
+  /// The number of sockets that one task on the event loop binds. A switch of threads for each socket would cost as
+  /// much as binding it.
+  private static let batchSize: Int = 64
+
   /// Binds the control socket and each node's Unix and TCP listeners. It blocks, so do not call it on the event loop.
   func bindAllSockets(in folder: LabFolder, configuration plan: LabConfiguration) throws(LabError) -> BoundSockets {
     let policies = SharedListenerSettings(
       pages: CrossSiteRequestFilter(nodes: plan.nodes.map(\.name)), folder: folder.path,
       allowsOtherUsers: allowsOtherUsers)
-    let (sockets, control) = try folder.createSocketFolder(for: plan) { sockets throws(LabError) in
-      try bindUnixSocket(at: sockets.control, policy: policies.control)
-    }
-    var bound = BoundSockets(policies: policies, folder: folder, sockets: sockets)
-    let machines = plan.machines
-    do {
-      for (index, machine) in machines.enumerated() {
-        // The laptop's Docker gets no TCP port: it can read the user's files, and any local user can reach a port.
-        let hasPort = !machine.isLaptop && !plan.isConfined
-        let endpoint =
-          hasPort
-          ? try bindTCP(address: plan.loopbackAddress(of: index), policy: policies.tcpPortPolicy(forNode: index)) : nil
-        bound.channels.append(endpoint.map { [$0.0] } ?? [])
-        bound.endpoints.append(
-          NodeAPIAddresses(socket: sockets.nodeSocketPath(forNode: machine.name), tcp: endpoint?.1 ?? ""))
+    var opened: [any Channel] = []
+    do throws(LabError) {
+      let (sockets, _) = try folder.createSocketFolder(for: plan) { sockets throws(LabError) in
+        try bind([ListenerRequest(address: .path(sockets.control), policy: policies.control)], addingTo: &opened)
       }
-      for index in machines.indices {
-        bound.channels[index].append(
-          try bindUnixSocket(at: bound.endpoints[index].socket, policy: policies.unixSocketPolicy(forNode: index)))
+      let machines = plan.machines
+      var bound = BoundSockets(policies: policies, folder: folder, sockets: sockets)
+      bound.endpoints = machines.map { NodeAPIAddresses(socket: sockets.nodeSocketPath(forNode: $0.name), tcp: "") }
+      // The laptop's Docker gets no TCP port: it can read the user's files, and any local user can reach a port.
+      let nodesWithPort = machines.indices.filter { !machines[$0].isLaptop && !plan.isConfined }
+      let port = LoopbackAddresses.portToBind(wellKnownPort: 2_375)
+      let tcpRequests = nodesWithPort.map {
+        ListenerRequest(address: .tcp(plan.loopbackAddress(of: $0), port), policy: policies.tcpPortPolicy(forNode: $0))
+      }
+      let unixRequests = machines.indices.map {
+        ListenerRequest(address: .path(bound.endpoints[$0].socket), policy: policies.unixSocketPolicy(forNode: $0))
+      }
+      let tcpChannels = try bind(tcpRequests, addingTo: &opened)
+      bound.channels = try bind(unixRequests, addingTo: &opened).map { [$0] }
+      for (node, channel) in zip(nodesWithPort, tcpChannels) {
+        bound.channels[node].append(channel)
+        bound.endpoints[node].tcp = "\(plan.loopbackAddress(of: node)):\(channel.localAddress?.port ?? port)"
       }
       return bound
     } catch {
-      for channel in bound.channels.joined() + [control] { try? channel.close().wait() }
+      for channel in opened { try? channel.close().wait() }
       throw error
     }
   }
 
-  private func bindUnixSocket(at path: String, policy: ListenerAccessPolicy) throws(LabError) -> any Channel {
-    do {
-      return try makeServerBootstrap(policy: policy).bind(unixDomainSocketPath: path).wait()
-    } catch {
-      throw .cannotListen(path, reason: ListeningSocketBinder.errorMessage(error))
+  /// Binds the listeners and returns their channels in the same order. Throws the first failure. Every channel that was
+  /// bound is also added to `opened`, so that the caller can close it after a failure.
+  @discardableResult
+  private func bind(_ requests: [ListenerRequest], addingTo opened: inout [any Channel]) throws(LabError)
+    -> [any Channel]
+  {
+    let countBefore = opened.count
+    for start in stride(from: 0, to: requests.count, by: Self.batchSize) {
+      let batch = requests[start...].prefix(Self.batchSize)
+      let binding = loop.flatSubmit { EventLoopFuture.whenAllComplete(batch.map(startBinding), on: loop) }
+      let results: [Result<any Channel, any Error>]
+      do { results = try binding.wait() } catch { throw requests[start].address.labError(for: error) }
+      for case .success(let channel) in results { opened.append(channel) }
+      for case (let request, .failure(let error)) in zip(batch, results) { throw request.address.labError(for: error) }
     }
+    return Array(opened[countBefore...])
   }
 
-  /// Binds port 2375 on the node's own loopback address, or a free port on systems that have only 127.0.0.1.
-  private func bindTCP(address: String, policy: ListenerAccessPolicy) throws(LabError) -> (any Channel, String) {
-    let host = address
-    let port = LoopbackAddresses.portToBind(wellKnownPort: 2_375)
-    do {
-      let channel = try makeServerBootstrap(policy: policy).bind(host: host, port: port).wait()
-      return (channel, "\(host):\(channel.localAddress?.port ?? port)")
-    } catch {
-      if (error as? IOError)?.errnoCode == EADDRINUSE { throw .addressInUse("\(host):\(port)") }
-      throw .cannotListen("\(host):\(port)", reason: ListeningSocketBinder.errorMessage(error))
+  private func startBinding(_ request: ListenerRequest) -> EventLoopFuture<any Channel> {
+    let bootstrap = makeServerBootstrap(policy: request.policy)
+    switch request.address {
+    case .path(let path): return bootstrap.bind(unixDomainSocketPath: path)
+    case .tcp(let ip, let port):
+      // `bind(host:port:)` would call the system's resolver, which opens a socket of its own each time.
+      return loop.makeCompletedFuture { try NIOCore.SocketAddress(ipAddress: ip, port: port) }.assumeIsolated()
+        .flatMap { bootstrap.bind(to: $0) }.nonisolated()
     }
   }
 
