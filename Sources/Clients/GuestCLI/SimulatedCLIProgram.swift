@@ -91,7 +91,7 @@ struct SimulatedCLIProgram: SimulatedNetworkProgram {
   private mutating func runUntilBlocked(in context: ProgramEnvironment, at now: Instant) -> ReplayingCLIHost {
     let date = VirtualTimeEpoch.fixed.date(at: now)
     // The thread is reusable only if no other copy of the world has advanced it with different replies.
-    if let thread, thread.host.replies.count == replyCountWhenBlocked {
+    if let thread, thread.tryClaim(afterReplyCount: replyCountWhenBlocked) {
       thread.host.replies = replies
       thread.host.streams = streams
       thread.host.interruption = replyCountAtInterrupt

@@ -1,4 +1,5 @@
 import OSSupport
+import Synchronization
 
 /// Runs a command on its own thread, which is suspended whenever the command waits for a reply.
 ///
@@ -9,6 +10,9 @@ import OSSupport
 final class SuspendableCommandThread: @unchecked Sendable {
   let host: ReplayingCLIHost
   private let handoff: ThreadTurnCoordinator
+  /// The number of replies that the suspended command has received, or nil while a copy of the simulation has claimed
+  /// the command.
+  private let suspendedReplyCount: Mutex<Int?> = Mutex(nil)
 
   /// Starts the command's thread, suspended until the first `resume()`.
   init(_ host: ReplayingCLIHost, _ body: @escaping () -> Int32) {
@@ -24,10 +28,25 @@ final class SuspendableCommandThread: @unchecked Sendable {
     }
   }
 
+  /// Claims the command if it is suspended after exactly this many replies. Only a caller that has claimed the command
+  /// may use `host` and call `resume()`; the creator has the first claim.
+  ///
+  /// Copies of a simulation share this object and may run on different threads. One of them wins the claim, and the
+  /// reply that it adds makes all later claims of the others fail.
+  func tryClaim(afterReplyCount count: Int) -> Bool {
+    suspendedReplyCount.withLock { suspended in
+      if suspended != count { return false }
+      suspended = nil
+      return true
+    }
+  }
+
   /// Runs the command until it exits or blocks on a request.
   func resume() {
     handoff.passControl(to: .command)
     handoff.waitForControl(as: .world)
+    let count = host.replies.count
+    suspendedReplyCount.withLock { $0 = count }
   }
 
   deinit {
