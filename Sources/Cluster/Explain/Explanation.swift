@@ -12,12 +12,16 @@ public struct Explanation {
   private var steps: [SuggestedFixStep] = []
 
   /// Explains the service, task or node with this name or ID. The simulation is not changed.
-  public init(of name: String, in simulation: Simulation) throws(UnknownExplanationSubjectError) {
+  ///
+  /// The trials end early once `isCancelled` returns true. The explanation is then incomplete and must be discarded.
+  public init(
+    of name: String, in simulation: Simulation, isCancelled: @escaping () -> Bool = { false }
+  ) throws(UnknownExplanationSubjectError) {
     let subject = try ExplanationSubject(name, in: simulation.world)
     diagnosis = Diagnosis(of: subject, in: simulation.world)
     outlook = "No command was tried: real containers do not run in a copy of the lab."
     if simulation.world.plan.engine.real != nil { return }
-    var trials = RemedyTester(of: subject, from: simulation.scratchCopy)
+    var trials = RemedyTester(of: subject, from: simulation.scratchCopy, isCancelled: isCancelled)
     let goal = diagnosis.kind == "node" ? "the node is Ready and active" : "the service has all its tasks"
     if let wait = trials.simulateRemedy([]).recovery {
       isHealthy = wait == .zero

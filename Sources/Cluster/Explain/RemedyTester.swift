@@ -27,17 +27,18 @@ enum SuggestedFixStep: Equatable {
 struct RemedyTester {
   private let subject: ExplanationSubject
   private let start: Simulation
-  /// How many more simulation events may be handled while remedies are tested. The number is limited because the lab
-  /// server cannot respond to clients during a test.
+  private let isCancelled: () -> Bool
+  /// How many more simulation events may be handled while remedies are tested. The limit bounds the user's wait.
   private var eventsLeft: Int = 1_500_000
   private var trialsLeft: Int = 16
 
   static let timeout: Duration = .minutes(3)
   private static let steadyTime: Duration = .minutes(1)
 
-  init(of subject: ExplanationSubject, from start: Simulation) {
+  init(of subject: ExplanationSubject, from start: Simulation, isCancelled: @escaping () -> Bool) {
     self.subject = subject
     self.start = start
+    self.isCancelled = isCancelled
   }
 
   var isExhausted: Bool { eventsLeft <= 0 }
@@ -51,7 +52,7 @@ struct RemedyTester {
   )? {
     var queue = remedies
     var seen = remedies
-    while !queue.isEmpty, trialsLeft > 0, !isExhausted {
+    while !queue.isEmpty, trialsLeft > 0, !isExhausted, !isCancelled() {
       let steps = queue.removeFirst()
       trialsLeft -= 1
       let (recovery, world) = simulateRemedy(steps)
@@ -69,7 +70,7 @@ struct RemedyTester {
   /// Runs a suggested fix in a copy of the simulation.
   ///
   /// In the result, `recovery` is how long the service or node took to become healthy, or nil if it did not. `world` is
-  /// the final state of the copy, or nil if a step failed.
+  /// the final state of the copy, or nil if a step failed or the test was cancelled.
   mutating func simulateRemedy(_ steps: [SuggestedFixStep]) -> (recovery: Duration?, world: World?) {
     var copy = start
     func countHandledSimulationEvents() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
@@ -79,6 +80,7 @@ struct RemedyTester {
     var health = subject.runningTaskIDsIfHealthy(in: copy.world)
     var since = began
     while countHandledSimulationEvents() < eventsLeft, (health == nil ? copy.now : since) - began < Self.timeout {
+      if isCancelled() { return (nil, nil) }
       if health != nil, copy.now - since >= Self.steadyTime { return (since - began, copy.world) }
       copy.advance(by: .seconds(1))
       let present = subject.runningTaskIDsIfHealthy(in: copy.world)

@@ -4,7 +4,7 @@
   import Glibc
 #endif
 
-/// Starts a detached thread with a stack large enough to run a CLI command.
+/// Starts a detached thread with a stack as large as a main thread's, enough for a CLI command or a simulation.
 package func startThread(_ body: @escaping () -> Void) {
   #if canImport(Darwin)
     var thread: pthread_t?
@@ -13,7 +13,7 @@ package func startThread(_ body: @escaping () -> Void) {
   #endif
   var attributes = pthread_attr_t()
   pthread_attr_init(&attributes)
-  pthread_attr_setstacksize(&attributes, 4 << 20)
+  pthread_attr_setstacksize(&attributes, 8 << 20)
   pthread_attr_setdetachstate(&attributes, Int32(PTHREAD_CREATE_DETACHED))
   let box = Unmanaged.passRetained(ThreadClosureBox(body: body)).toOpaque()
   let failure = pthread_create(

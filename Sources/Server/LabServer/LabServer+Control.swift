@@ -54,7 +54,7 @@ extension LabServer: DashboardServerDelegate {
     case ("POST", "/save"): handleSaveRequest(body: body, from: connection)
     case ("GET", "/scene"): sendCurrentTimelineFrame(to: connection)
     case ("GET", "/specs"): handleSwarmSpecsRequest(from: connection)
-    case ("POST", "/explain"): handleExplainRequest(subject: body["name"].string ?? "", from: connection)
+    case ("POST", "/explain"): explanations.add(subject: body["name"].string ?? "", from: connection)
     case ("POST", "/wait"): handleWaitRequest(duration: body["for"].string, from: connection)
     case ("GET", "/chaos"): sendJSONResponse(to: connection, body: faultsJSON)
     case ("POST", "/chaos"):

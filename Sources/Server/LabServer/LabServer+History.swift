@@ -1,7 +1,6 @@
 import Dashboard
 import EngineAPI
 import EngineTypes
-import Explain
 import HTTP
 import LabStore
 import OSSupport
@@ -12,7 +11,7 @@ import Timeline
 import World
 
 /// Handles the control API requests that use a copy of the simulation. These requests rewind or save the lab, read the
-/// current timeline frame, export specs, or explain an object's state.
+/// current timeline frame, or export specs.
 extension LabServer {
   /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
   func enableRewind(in folder: LabFolder) {
@@ -82,12 +81,6 @@ extension LabServer {
       body: Array(JSON.array(TimelineRecorder(world).stores.flatMap(SwarmSpecExporter.exportObjectSpecs)).text.utf8))
   }
 
-  func handleExplainRequest(subject name: String, from connection: HTTPConnection) {
-    do throws(UnknownExplanationSubjectError) {
-      sendJSONResponse(to: connection, body: Array(try Explanation(of: name, in: world.simulation).json.text.utf8))
-    } catch { sendErrorResponse(to: connection, status: 404, message: error.message) }
-  }
-
   /// Applies pending inputs and returns the lab's rewinder. If the lab cannot be rewound or a `clock advance` is
   /// running, sends an error response and returns nil.
   private func rewinderOrSendError(actionName request: String, replyingTo connection: HTTPConnection)
@@ -131,7 +124,7 @@ extension LabServer {
     sendErrorResponse(to: connection, status: 409, message: error.description)
   }
 
-  /// Aborts all open requests, including `wait` requests, after a rewind. The restored simulation cannot answer them.
+  /// Aborts all open requests, including `wait` and `explain`, after a rewind. They belong to the discarded history.
   private func abortOpenRequests() {
     let open = replies
     let sleepers = waiting
@@ -139,6 +132,7 @@ extension LabServer {
     waiting = []
     pausedClients = [:]
     for id in open.keys { unregisterRequest(id) }
+    explanations.abortAll(status: 409, message: reason)
     for sleeper in sleepers { sendErrorResponse(to: sleeper.connection, status: 409, message: reason) }
     for reply in open.values { reply.abortRequestWithError(reason) }
   }

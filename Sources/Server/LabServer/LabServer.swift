@@ -45,6 +45,8 @@ package final class LabServer {
   var dashboard: DashboardServer?
   /// The rewinder that restores earlier states of the lab, or nil if the lab cannot be rewound.
   var rewinder: LabRewinder?
+  /// The `explain` requests that are running or waiting.
+  private(set) lazy var explanations: ExplanationQueue = ExplanationQueue(world: world, loop: loop)
   /// The requests that await a response and are provisionally recorded as undoable changes. A request's record is
   /// removed if the request turns out to have no effect.
   var pendingChanges: [RequestID: UndoableCommandLog.TentativeChange] = [:]
@@ -440,6 +442,7 @@ package final class LabServer {
   package func shutDownAndPersist() throws(LabError) {
     wake?.cancel()
     isPumping = true
+    explanations.abortAll(status: 503, message: "the lab is stopping")
     dashboard?.stop()
     world.shutDown()
     store?.serverState.isStopped = true
