@@ -395,10 +395,12 @@ package final class LabServer {
     if !done.isEmpty { ports?.rescanChangedPorts() }
     for wait in done { sendJSONResponse(to: wait.connection, body: clockJSON) }
     if !pausedClients.isEmpty { resumeReadingFromPausedClients() }
-    ports?.rescanPortsIfDue()
+    // A `clock advance` makes the ports look changed in almost every round, so it scans once a second and at its end.
+    if jump == nil { ports?.rescanPortsIfDue() }
     if inbox.isEmpty { rewinder?.takeRewindSnapshotIfDue() }
     let wall = clock.monotonic()
     if wall - lastPersistTime >= 1_000_000_000 {
+      if jump != nil { ports?.rescanChangedPorts() }
       persistInBackground(syncToDisk: false) { _ in }
       logInvariantViolations()
     }
