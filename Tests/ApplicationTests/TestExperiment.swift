@@ -24,6 +24,10 @@ struct TestExperiment {
     ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: 1)
   }
 
+  static func simulate(_ plans: [SeededPlan]) -> [[ScenarioResult]] {
+    ParallelSeedRunner.runSeededPlans(plans, jobs: 1)
+  }
+
   /// Runs one seed of the plan's scenarios, or of the one with this name.
   func run(only scenario: String? = nil, tryingRemedies: Bool = false) throws -> ExperimentReport {
     let chosen = try plan.applyingRemedies(

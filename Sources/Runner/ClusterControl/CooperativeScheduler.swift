@@ -55,9 +55,15 @@ package final class CooperativeScheduler {
     until alarm: Instant? = nil, atMost duration: Duration? = nil, for condition: @escaping () -> Bool = { false }
   ) -> Bool {
     if condition() { return true }
+    let timeout = duration.map { clock.elapsed + $0 }
+    // The only task has nobody to switch to, so it lets time pass itself.
+    while queue.isEmpty {
+      if hasReached(alarm: alarm, orTimeout: timeout) { return false }
+      clock.idle(untilAlarm: alarm, orTimeout: timeout)
+      if condition() { return true }
+    }
     let own = BinarySemaphore()
-    queue.append(
-      WaitingTask(resume: own, alarm: alarm, timeout: duration.map { clock.elapsed + $0 }, condition: condition))
+    queue.append(WaitingTask(resume: own, alarm: alarm, timeout: timeout, condition: condition))
     dequeueRunnableTask().signal()
     own.wait()
     return condition()
@@ -75,6 +81,12 @@ package final class CooperativeScheduler {
       if let value = result.withLockedValue({ $0 }) { return value }
       wait { result.withLockedValue { $0 != nil } }
     }
+  }
+
+  private func hasReached(alarm: Instant?, orTimeout timeout: Instant?) -> Bool {
+    if let alarm, alarm <= clock.now { return true }
+    if let timeout, timeout <= clock.elapsed { return true }
+    return false
   }
 
   private func dequeueRunnableTask() -> BinarySemaphore {

@@ -18,7 +18,7 @@ package struct ExperimentRunOptions: ParsableArguments {
     var seed: UInt32 = 1
   @ArgumentParser.Option(
     parsing: .unconditional,
-    help: "The number of seeds that run at once. (default: one for each core, or with --on for each node)")
+    help: "The number of runs at the same time. (default: one for each core, or with --on for each node)")
   package var jobs: Int?
   @ArgumentParser.Option(help: "The layout of the report. (default: summary on a terminal, otherwise table)")
   var format: ReportFormat?

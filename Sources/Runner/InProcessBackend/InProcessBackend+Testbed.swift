@@ -2,10 +2,10 @@ import Engine
 import EngineTypes
 import Experiment
 import Explain
+import GuestCLI
 import SimBase
 import SimKernel
 import Simulation
-import SwarmModel
 import SwarmNode
 import SwarmStore
 import World
@@ -13,11 +13,12 @@ import World
 extension InProcessBackend: ExperimentBackend {
   /// Creates the simulated swarm for an experiment. The simulator's invariants are not checked, because an experiment
   /// tests the user's stack rather than the simulator.
-  package convenience init(_ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil) throws(SwarmSetupError)
-  {
+  package convenience init(
+    _ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil, commands: ContainerCommandProvider = .docker
+  ) throws(SwarmSetupError) {
     try self.init(
       plan.cluster.machines, managers: plan.cluster.managers, seed: seed, catalog: plan.images.catalog,
-      recorder: recorder)
+      recorder: recorder, commands: commands)
   }
 
   package var faultContext: any FaultInjectableCluster { simulation.world }
@@ -47,11 +48,19 @@ extension InProcessBackend: ExperimentBackend {
     simulation.acceptInput(.fault(timedFault.fault, for: timedFault.duration, selectors: timedFault.selectors))
   }
 
-  package func makeRestorePoint() -> (() -> Void)? { { [self, simulation] in reset(to: simulation) } }
-
   package func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
-    simulation.world.countReplicas(of: services, from: observer)
+    if replicaCounter.services != services { replicaCounter = ReplicaCounter(services: services) }
+    return replicaCounter.count(in: simulation.world, from: observer)
   }
+
+  package func store(ofLeader host: HostID) -> Store? {
+    // An API request, too, is answered after the events that are due at this instant.
+    simulation.run(until: now)
+    guard simulation.world[host].isLeading, !simulation.world.isFrozen(host) else { return nil }
+    return simulation.world[host].store
+  }
+
+  package func mayHaveLostRequestsSinceLastCall() -> Bool { exchange(&mayHaveNewOutput, with: false) }
 
   package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {
     let url =
@@ -84,43 +93,4 @@ private final class SimulatedAvailabilityProbe: RunningProbe {
   }
 
   func stop() { backend.simulation.closeRequest(id) }
-}
-
-extension World {
-  fileprivate func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
-    func isResponsive(_ host: HostID, from observerHost: HostID) -> Bool {
-      self[host].isUp && !isFrozen(host) && canExchangePackets(between: observerHost, and: host)
-    }
-    var replicaCounts = ReplicaCounts(services: services.count)
-    for host in hosts where isResponsive(host, from: observer) {
-      self[host].engine.forEachRunningTask { service, readiness in
-        guard let index = services.firstIndex(of: service) else { return }
-        switch readiness {
-        case .serving: replicaCounts.services[index].serving += 1
-        case .notListening: replicaCounts.services[index].notListening += 1
-        case .awaitingHealth: replicaCounts.services[index].awaitingHealth += 1
-        }
-      }
-    }
-    replicaCounts.leader = leaders.first { leader in
-      hosts.count { self[$0].isManager && isResponsive($0, from: leader) } > self[leader].raftMemberCount / 2
-        && isResponsive(leader, from: observer)
-    }
-    guard let store = replicaCounts.leader.flatMap({ self[$0].store }) else { return replicaCounts }
-    for (index, name) in services.enumerated() {
-      let service = store.service(named: name)
-      replicaCounts.services[index].desired = service.map { store.desiredReplicas(of: $0.value) } ?? 0
-      if [.updating, .rollbackStarted].contains(service?.value.updateStatus?.state) { replicaCounts.isUpdating = true }
-    }
-    return replicaCounts
-  }
-}
-
-extension Store {
-  /// Returns a service's desired replica count. For a global service, it is the number of nodes with a
-  /// task, at least 1.
-  fileprivate func desiredReplicas(of service: Service) -> Int {
-    if case .replicated(let replicas) = service.spec.value.mode { return Int(replicas) }
-    return max(1, Set(tasks(of: service.id).filter { $0.value.desiredState <= .running }.map(\.value.nodeID)).count)
-  }
 }

@@ -15,7 +15,7 @@ import World
 
 /// A simulated cluster in this process. Time passes only while all tasks wait, so a run depends only on its seed.
 package final class InProcessBackend: ClusterBackend {
-  package var simulation: Simulation
+  package var simulation: Simulation { didSet { mayHaveNewOutput = true } }
   package private(set) lazy var scheduler: CooperativeScheduler = CooperativeScheduler(self)
   package let firstNodeNames: [String]
 
@@ -25,6 +25,10 @@ package final class InProcessBackend: ClusterBackend {
   /// The time to which a running `clock advance` command is moving the clock. The command works even while the clock is
   /// paused.
   var jumpTarget: Instant?
+  var replicaCounter: ReplicaCounter = ReplicaCounter(services: [])
+  /// Whether a response may have received output since this flag was cleared. Every change to the simulation sets it,
+  /// except for time that passes without output.
+  var mayHaveNewOutput: Bool = true
   private var timeInPauses: Duration = .zero
 
   /// Creates the nodes that a lab file declares, and forms their swarm if the file asks for one.
@@ -44,21 +48,28 @@ package final class InProcessBackend: ClusterBackend {
   package init(
     _ nodes: [WorldConfiguration.NodeConfiguration], managers: Int, seed: UInt64, catalog: ImagePersonaCatalog,
     checker: InvariantChecker? = nil,
-    recorder: TraceRecorder? = nil
+    recorder: TraceRecorder? = nil, commands: ContainerCommandProvider = .docker
   ) throws(SwarmSetupError) {
     var plan = WorldConfiguration(seed: seed, nodes: nodes)
     plan.engine = catalog.engine
-    plan.engine.commands = .docker
+    plan.engine.commands = commands
     simulation = Simulation(plan, checker: checker)
     firstNodeNames = nodes.map(\.name)
     simulation.recorder = recorder
     if managers > 0 { try simulation.setUpSwarm(managers: managers) }
   }
 
+  /// Creates a backend that continues from a snapshot of a simulation to which no node has been added.
+  init(continuing snapshot: Simulation) {
+    simulation = snapshot
+    firstNodeNames = snapshot.world.hosts.map { snapshot.world.plan.nodes[$0.index].name }
+  }
+
   /// Restores a snapshot of the simulation, and resumes the clock.
   package func reset(to snapshot: Simulation) {
     simulation = snapshot
     isPaused = false
+    replicaCounter = ReplicaCounter(services: [])
   }
 
   package var now: Instant { simulation.now }
@@ -66,9 +77,13 @@ package final class InProcessBackend: ClusterBackend {
   package var date: Timestamp { VirtualTimeEpoch.fixed.date(at: now) }
 
   package func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
-    let limit = [alarm, timeout.map { $0 - timeInPauses }].compactMap { $0 }.min() ?? .distantFuture
+    var limit = alarm ?? .distantFuture
+    if let timeout { limit = min(limit, timeout - timeInPauses) }
     if !isPaused || jumpTarget != nil || simulation.world.nextEventAt == now {
-      simulation.advanceUntilOutput(deadline: isPaused ? min(limit, jumpTarget ?? now) : limit)
+      let deadline = isPaused ? min(limit, jumpTarget ?? now) : limit
+      let hadOutput = mayHaveNewOutput
+      let hasOutput = simulation.tryAdvanceToOutput(dueBy: deadline)
+      mayHaveNewOutput = hadOutput || hasOutput
     } else if let timeout {
       timeInPauses += timeout - elapsed
     }
@@ -106,6 +121,17 @@ package final class InProcessBackend: ClusterBackend {
 
   package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) {
     if let host = simulation.world.host(named: node) { simulation.acceptInput(.files(host, changes)) }
+  }
+}
+
+extension Simulation {
+  /// Runs the simulation until it produces output for a client, and returns true. Returns false if the clock reaches
+  /// `deadline` first.
+  fileprivate mutating func tryAdvanceToOutput(dueBy deadline: Instant) -> Bool {
+    while run(until: deadline, atMost: 1) > 0 {
+      if tryBufferPendingResponseParts() { return true }
+    }
+    return false
   }
 }
 

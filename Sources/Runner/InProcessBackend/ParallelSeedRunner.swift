@@ -5,48 +5,61 @@ import NIOConcurrencyHelpers
 import OSSupport
 import SimBase
 
-/// Simulates an experiment's seeds on several threads. A seed's result depends on nothing but the seed.
+/// Simulates an experiment's runs on several threads. A run's result depends only on its plan, scenario and seed.
 package enum ParallelSeedRunner {
   /// Simulates the plans for every seed on up to `jobs` threads, and returns the results in the order of `seeds`.
   /// `progress` is called after each run, on any of the threads.
   package static func runPlans(
     _ plans: [ExperimentPlan], seeds: [UInt64], jobs: Int?, progress: @escaping @Sendable () -> Void = {}
   ) -> [SeedResult] {
-    let state = NIOLockedValueBox((unclaimed: seeds[...], results: [UInt64: SeedResult]()))
-    func simulateRemainingSeeds() {
-      while let seed = state.withLockedValue({ $0.unclaimed.popFirst() }) {
-        let result = simulateExperimentPlans(plans, seed: seed, progress: progress)
-        state.withLockedValue { $0.results[seed] = result }
-      }
+    let seeded = seeds.flatMap { seed in plans.map { SeededPlan($0, seed: seed) } }
+    var results = Array(repeating: SeedResult(), count: seeds.count)
+    for (index, runs) in runSeededPlans(seeded, jobs: jobs, progress: progress).enumerated() {
+      results[index / plans.count].runs += runs
     }
-    let helpers = (1..<max(1, min(jobs ?? CurrentProcess.coreCount, seeds.count))).map { _ in
+    return results
+  }
+
+  /// Simulates each plan on its own seed, on up to `jobs` threads. Returns the results of each plan's scenarios.
+  ///
+  /// Each thread runs whole plans while any are left, which keeps one deployment per thread in memory. It then helps
+  /// with the scenarios of the other threads' plans.
+  package static func runSeededPlans(
+    _ plans: [SeededPlan], jobs: Int?, progress: @escaping @Sendable () -> Void = {}
+  ) -> [[ScenarioResult]] {
+    let queues = makeQueues(for: plans)
+    let unclaimed = NIOLockedValueBox(queues[...])
+    func runRemainingScenarios() {
+      while let queue = unclaimed.withLockedValue({ $0.popFirst() }) {
+        queue.runScenarios(asOwner: true, afterScenario: progress)
+      }
+      for queue in queues { queue.runScenarios(asOwner: false, afterScenario: progress) }
+    }
+    let runCount = plans.reduce(0) { $0 + $1.plan.scenarios.count }
+    let helpers = (1..<max(1, min(jobs ?? CurrentProcess.coreCount, runCount))).map { _ in
       let ended = BinarySemaphore()
       startThread {
-        simulateRemainingSeeds()
+        runRemainingScenarios()
         ended.signal()
       }
       return ended
     }
-    simulateRemainingSeeds()
+    runRemainingScenarios()
     for helper in helpers { helper.wait() }
-    return state.withLockedValue { state in seeds.compactMap { state.results[$0] } }
+    return queues.map(\.results)
   }
 
-  private static func simulateExperimentPlans(_ plans: [ExperimentPlan], seed: UInt64, progress: () -> Void)
-    -> SeedResult
-  {
-    var result = SeedResult()
-    for plan in plans {
-      do {
-        result.runs += try plan.runAllScenarios(
-          seed: seed, makeBackend: { try InProcessBackend(plan, seed: seed) }, afterScenario: progress)
-      } catch {
-        result.runs += plan.scenarios.map { _ in
-          ScenarioResult(seed: seed, undecided: "the swarm could not be formed: \(error)")
-        }
+  /// Returns a queue for each plan. Plans that would form the same swarm share it.
+  private static func makeQueues(for plans: [SeededPlan]) -> [ScenarioQueue] {
+    var swarmsBySeed: [UInt64: [FormedSwarm]] = [:]
+    return plans.map { seeded in
+      if let swarm = swarmsBySeed[seeded.seed]?.first(where: { $0.suits(seeded.plan) }) {
+        return ScenarioQueue(seeded, on: swarm)
       }
+      let swarm = FormedSwarm(for: seeded)
+      swarmsBySeed[seeded.seed, default: []].append(swarm)
+      return ScenarioQueue(seeded, on: swarm)
     }
-    return result
   }
 
   /// Runs `swarmlab experiment` from a lab's simulated shell, reading that shell's files. The experiment uses separate
@@ -56,7 +69,7 @@ package enum ParallelSeedRunner {
       let command = try InLabExperimentCommand.parse(arguments).command
       let code = try command.runAndReport(
         in: host, reading: ExperimentInputReader(host), openCommand: { _, _ in "" },
-        simulate: { runPlans($0, seeds: $1, jobs: 1) }
+        simulate: { runSeededPlans($0, jobs: 1) }
       ) { plans, seeds in
         if seeds.count * plans.flatMap(\.scenarios).count > 1_000 {
           throw ExperimentError.badInput(

@@ -3,6 +3,7 @@ import Experiment
 import OSSupport
 import SimBase
 import SimKernel
+import SwarmStore
 import World
 
 extension RealSwarmBackend: ExperimentBackend {
@@ -18,7 +19,8 @@ extension RealSwarmBackend: ExperimentBackend {
     try faults.applyFaults([timedFault])
   }
 
-  package func makeRestorePoint() -> (() -> Void)? { nil }
+  package func mayHaveLostRequestsSinceLastCall() -> Bool { true }
+  package func store(ofLeader host: HostID) -> Store? { nil }
 
   package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {
     SocketAvailabilityProbe(probe, address: members[entryNode.index].realAddress)

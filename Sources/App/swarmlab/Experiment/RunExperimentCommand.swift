@@ -60,7 +60,7 @@ struct RunExperimentCommand: ParsableCommand {
       }
       let code = try command.runAndReport(
         in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRunAsLab,
-        simulate: runSeedsWithoutProgressBar
+        simulate: simulateWithoutProgressBar
       ) {
         try runExperiments($0, seeds: $1, inputFiles: input.recorded)
       }
@@ -108,8 +108,8 @@ struct RunExperimentCommand: ParsableCommand {
     }
   }
 
-  private func runSeedsWithoutProgressBar(_ plans: [ExperimentPlan], seeds: [UInt64]) -> [SeedResult] {
-    ParallelSeedRunner.runPlans(plans, seeds: seeds, jobs: on == nil ? command.jobs : nil)
+  private func simulateWithoutProgressBar(_ plans: [SeededPlan]) -> [[ScenarioResult]] {
+    ParallelSeedRunner.runSeededPlans(plans, jobs: on == nil ? command.jobs : nil)
   }
 
   private func commandLineToOpenRunAsLab(scenario: String, seed: UInt64) -> String {

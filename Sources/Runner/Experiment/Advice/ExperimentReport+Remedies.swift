@@ -6,27 +6,42 @@ import World
 extension ExperimentReport {
   /// The maximum number of remedies that one experiment tests. Each test deploys the stack again.
   private static let trialLimit: Int = 24
+  /// The number of remedies that are simulated together. Each has its own copy of the plan in memory meanwhile.
+  private static let trialBatchSize: Int = 8
 
   /// Tries each remedy that changes a critical service, worst finding first, and drops those that do not help.
   package mutating func testRemedies(with simulate: PlanSimulator) {
     let candidates = causes.indices.filter { !causes[$0].finding.change.isEmpty && isCritical(causes[$0]) }
+    var batch: [(causeIndex: Int, setup: RemedyTrial.Setup)] = []
     for (rank, index) in candidates.sorted(by: { causes[$1].finding.harm < causes[$0].finding.harm }).enumerated() {
-      let cause = causes[index]
-      let section = sections[cause.sectionIndex]
-      let trial: RemedyTrial =
-        if section.plan.isReal {
-          .notTried(reason: "remedies are tried only in the simulator.")
-        } else if rank >= Self.trialLimit {
-          .notTried(reason: "only the \(Self.trialLimit) worst findings are.")
-        } else {
-          RemedyTrial(
-            of: cause.finding, in: section.plan, scenario: section.scenario, runs: section.runs(showing: cause.finding),
-            simulate: simulate)
-        }
+      let finding = causes[index].finding
+      let section = sections[causes[index].sectionIndex]
+      if section.plan.isReal {
+        causes[index].trial = .notTried(reason: "remedies are tried only in the simulator.")
+      } else if rank >= Self.trialLimit {
+        causes[index].trial = .notTried(reason: "only the \(Self.trialLimit) worst findings are.")
+      } else if let setup = try? RemedyTrial.Setup(
+        of: finding, in: section.plan, scenario: section.scenario, runs: section.runs(showing: finding))
+      {
+        batch.append((index, setup))
+      } else {
+        causes[index].trial = .notTried(reason: "the stack file's `version` is too old for this setting.")
+      }
+      if batch.count == Self.trialBatchSize { runTrials(exchange(&batch, with: []), with: simulate) }
+    }
+    runTrials(batch, with: simulate)
+    testRecoveryCommands(with: simulate)
+  }
+
+  private mutating func runTrials(_ batch: [(causeIndex: Int, setup: RemedyTrial.Setup)], with simulate: PlanSimulator)
+  {
+    var results = simulate(batch.flatMap(\.setup.seededPlans))[...]
+    for (index, setup) in batch {
+      let trial = RemedyTrial(setup, results: results.prefix(setup.runs.count).flatMap { $0 })
+      results = results.dropFirst(setup.runs.count)
       causes[index].trial = trial
       if case .didNotHelp = trial { causes[index].finding.remedy = trial.text }
     }
-    testRecoveryCommands(with: simulate)
   }
 
   /// Looks for commands that restore each broken service for which no stack change is suggested. It repeats the
@@ -34,6 +49,7 @@ extension ExperimentReport {
   ///
   /// Services that hold data are skipped, because a command that restores their tasks may lose the data.
   private mutating func testRecoveryCommands(with simulate: PlanSimulator) {
+    var repeats: [(causeIndex: Int, plan: SeededPlan)] = []
     for (index, cause) in causes.enumerated().prefix(Self.trialLimit) {
       let section = sections[cause.sectionIndex]
       guard [.tasksFail, .updateFailed, .updateStuck].contains(cause.finding.kind), cause.finding.change.isEmpty,
@@ -42,7 +58,10 @@ extension ExperimentReport {
       var scenario = section.scenario
       scenario.serviceToRecover = cause.finding.service
       guard let plan = try? section.plan.applyingRemedies(of: [], scenarios: [scenario]) else { continue }
-      causes[index].recovery = simulate([plan], [cause.seed]).first?.runs.first?.recovery
+      repeats.append((index, SeededPlan(plan, seed: cause.seed)))
+    }
+    for (index, runs) in zip(repeats.map(\.causeIndex), simulate(repeats.map(\.plan))) {
+      causes[index].recovery = runs.first?.recovery
     }
   }
 
@@ -96,7 +115,7 @@ extension ExperimentPlan {
   {
     let update = FaultScenario(name: "rolling update", steps: [.init(action: .update(nil))])
     guard let changed = try? applyingRemedies(of: findings, scenarios: [update]),
-      let run = simulate([changed], [1]).first?.runs.first
+      let run = simulate([SeededPlan(changed, seed: 1)]).first?.first
     else { return "Docker refuses it together with the changes above." }
     let stuck = run.findings.first { $0.kind == .updateStuck && $0.service == findings.last?.service }
     return (run.inconclusiveReason ?? stuck?.evidence).map { "Together with the changes above: \($0)" }

@@ -2,9 +2,6 @@ import EngineTypes
 import SimBase
 import World
 
-/// Simulates plans for some seeds, and returns a result for each seed.
-package typealias PlanSimulator = ([ExperimentPlan], _ seeds: [UInt64]) -> [SeedResult]
-
 /// The result of testing a suggested fix. The fix is applied to a copy of the stack, and the scenario that revealed the
 /// problem runs again.
 enum RemedyTrial {
@@ -18,26 +15,40 @@ enum RemedyTrial {
   /// chosen.
   static let seedLimit: Int = 3
 
-  /// Tests whether a finding's suggested stack change helps. `runs` are the runs of `scenario` in which the finding
-  /// occurred, worst first.
-  init(
-    of finding: ExperimentFinding, in plan: ExperimentPlan, scenario: FaultScenario, runs: [ScenarioResult],
-    simulate: PlanSimulator
-  ) {
-    let runs = runs.prefix(Self.seedLimit)
-    let retried = finding.change.movesTasks ? scenario.targetingNode(ofService: finding.service) : scenario
+  /// A trial that is ready to be simulated.
+  struct Setup {
+    let finding: ExperimentFinding
+    let original: ExperimentPlan
+    /// The plan with the remedy applied, whose only scenario is the one to repeat.
     let changed: ExperimentPlan
-    do { changed = try plan.applyingRemedies(of: [finding], scenarios: [retried]) } catch {
-      self = .notTried(reason: "the stack file's `version` is too old for this setting.")
-      return
+    /// The original runs that are repeated.
+    let runs: [ScenarioResult]
+
+    /// Applies a finding's suggested stack change. `runs` are the runs of `scenario` in which the finding occurred,
+    /// worst first. Throws if Docker refuses the changed stack.
+    init(of finding: ExperimentFinding, in plan: ExperimentPlan, scenario: FaultScenario, runs: [ScenarioResult])
+      throws(ExperimentError)
+    {
+      let retried = finding.change.movesTasks ? scenario.targetingNode(ofService: finding.service) : scenario
+      self.finding = finding
+      original = plan
+      changed = try plan.applyingRemedies(of: [finding], scenarios: [retried])
+      self.runs = Array(runs.prefix(RemedyTrial.seedLimit))
     }
-    let trials = simulate([changed], runs.map(\.seed)).flatMap(\.runs)
+
+    var seededPlans: [SeededPlan] { runs.map { SeededPlan(changed, seed: $0.seed) } }
+  }
+
+  /// Decides whether a remedy helped, given the results of the setup's `seededPlans`.
+  init(_ setup: Setup, results trials: [ScenarioResult]) {
+    let finding = setup.finding
+    let runs = setup.runs
     if let reason = trials.lazy.compactMap(\.inconclusiveReason).first {
       self = .didNotHelp(reason: String(reason.prefix { $0 != "\n" }))
       return
     }
-    let before = runs.map { plan.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
-    let after = trials.map { changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
+    let before = runs.map { setup.original.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
+    let after = trials.map { setup.changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
     let knownKinds = Set(runs.flatMap(\.findings).filter { $0.service == finding.service }.map(\.kind))
     let remaining = trials.flatMap(\.findings).first {
       $0.service == finding.service && ($0.kind == finding.kind || $0.breach != nil && !knownKinds.contains($0.kind))

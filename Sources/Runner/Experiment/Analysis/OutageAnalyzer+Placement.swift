@@ -6,7 +6,7 @@ import World
 extension OutageAnalyzer {
   func detectSingleReplica(_ service: Measurement) -> ExperimentFinding? {
     guard steady.replicas[service.name] == 1, !service.outages.isEmpty,
-      serviceSpecJSON(of: service)["Mode"]["Global"].isNull
+      !settings(of: service).isGlobal
     else { return nil }
     let evidence = "\(service.name) has one replica, and was down \(downtimeText(of: service))."
     let description = plan.application[service.name]
@@ -25,11 +25,10 @@ extension OutageAnalyzer {
 
   /// Reports a service whose replicas were all on the failed nodes.
   func detectColocatedReplicas(_ service: Measurement) -> ExperimentFinding? {
+    guard !service.outages.isEmpty, !service.endsInOutage, !impact.events.contains(.maintenance) else { return nil }
     let nodes = steady.view.runningNodeNames(of: service.name)
     let replicas = steady.replicas[service.name] ?? 0
-    guard replicas > 1, !service.outages.isEmpty, !service.endsInOutage, !impact.events.contains(.maintenance),
-      impact.lostNodes.isSuperset(of: nodes)
-    else { return nil }
+    guard replicas > 1, impact.lostNodes.isSuperset(of: nodes) else { return nil }
     let location = impact.zone.map { "in " + $0 } ?? "on " + nodes.joined(separator: ", ")
     let evidence = "All replicas of \(service.name) were \(location), so it was down \(downtimeText(of: service))."
     if let key = impact.zone?.prefix(while: { $0 != "=" }) {
@@ -62,8 +61,8 @@ extension OutageAnalyzer {
       return noCapacityFinding(for: service, error: pending, remedy: remedy)
     }
     let isGlobalAndGone =
-      !serviceSpecJSON(of: service)["Mode"]["Global"].isNull && after.runningNodeNames(of: service.name).isEmpty
-    if !placementConstraints(of: service).isEmpty, pending != nil || isGlobalAndGone {
+      settings(of: service).isGlobal && after.runningNodeNames(of: service.name).isEmpty
+    if !settings(of: service).constraints.isEmpty, pending != nil || isGlobalAndGone {
       return pinnedServiceFinding(for: service)
     }
     if let pending { return noCapacityFinding(for: service, error: pending, remedy: "Add a node.") }
@@ -72,7 +71,7 @@ extension OutageAnalyzer {
 
   /// Reports a service that stayed down because its placement constraints allowed only the nodes that had failed.
   private func detectPinnedServiceOutage(_ service: Measurement) -> ExperimentFinding? {
-    guard !service.outages.isEmpty, !placementConstraints(of: service).isEmpty, let entry = stackEntry(of: service)
+    guard !service.outages.isEmpty, !settings(of: service).constraints.isEmpty, let entry = stackEntry(of: service)
     else {
       return nil
     }
@@ -82,13 +81,9 @@ extension OutageAnalyzer {
     return wereAllLost && !eligible.isEmpty ? pinnedServiceFinding(for: service) : nil
   }
 
-  private func placementConstraints(of service: Measurement) -> [String] {
-    serviceSpecJSON(of: service)["TaskTemplate"]["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
-  }
-
   private func pinnedServiceFinding(for service: Measurement) -> ExperimentFinding {
     let nodes = steady.view.runningNodeNames(of: service.name).joined(separator: ", ")
-    let rules = placementConstraints(of: service).joined(separator: "`, `")
+    let rules = settings(of: service).constraints.joined(separator: "`, `")
     let description = plan.application[service.name]
     let hasLocalState = description.storage == .node || description.isSingleWriter && description.role == .proxy
     let remedy =
@@ -125,8 +120,7 @@ extension OutageAnalyzer {
         .hangUnnoticed, for: service, evidence: "A task of \(name) hung, and nothing noticed.",
         remedy: "Add a `healthcheck` that asks the server.", change: healthCheckOverride(for: service))
     }
-    let policy = serviceSpecJSON(of: service)["TaskTemplate"]["RestartPolicy"]
-    if policy["Condition"].string ?? "any" != "any" || policy["MaxAttempts"].int ?? 0 > 0,
+    if settings(of: service).limitsRestarts,
       after.tasks(of: name).count(where: \.isWanted) < steady.replicas[name] ?? 0
     {
       return makeFinding(

@@ -70,7 +70,7 @@ extension OutageAnalyzer {
         .severalWriters, for: service, evidence: "\(service.name) runs \(count) times, which makes \(count) \(effect).",
         remedy: "Run one task, or set up the program's own replication and describe it with `members`.")
     } else if impact.events.contains(.update), description.storage != .task,
-      serviceSpecJSON(of: service)["UpdateConfig"]["Order"] == "start-first"
+      settings(of: service).updatesStartFirst
     {
       found = makeFinding(
         .severalWriters, for: service,
@@ -139,6 +139,7 @@ extension SteadyState {
     _ service: ScenarioResult.AvailabilityMeasurement, in application: ApplicationDescription, after: SwarmStateSnapshot
   ) -> Bool {
     let description = application[service.name]
+    if description.members.isEmpty, description.state != .data { return false }
     let members = description.members.isEmpty ? [service.name] : description.members
     let empty = members.flatMap { nodesMissingServiceData(of: $0, description: application[$0], in: after) }.count
     let running = members.flatMap(after.tasks(of:)).count(where: \.isRunning)

@@ -8,7 +8,8 @@ extension OutageAnalyzer {
   private static let healthCheckAllowance: Duration = .seconds(10)
 
   func detectSlowHealthCheck(_ service: Measurement) -> ExperimentFinding? {
-    let check = serviceSpecJSON(of: service)["TaskTemplate"]["ContainerSpec"]["Healthcheck"]
+    let wait = monitor.longestHealthWait(of: service.name)
+    if wait == .zero, !impact.hungServices.contains(service.name) { return nil }
     let tolerance = stackEntry(of: service)?.healthCheckTolerance ?? .zero
     // The start period keeps the time that a slow program had to start before its checks counted.
     let startPeriod: JSON = .string(tolerance.description)
@@ -21,8 +22,9 @@ extension OutageAnalyzer {
         remedy: "Lower `healthcheck.interval` and `timeout`, which are 30 s each unless set, or `retries`.",
         change: ServiceOverride(["healthcheck": ["interval": "5s", "timeout": "10s", "start_period": startPeriod]]))
     }
-    let wait = monitor.longestHealthWait(of: service.name)
-    guard !check.isNull, wait > plan.startupDuration(of: service.name) + Self.healthCheckAllowance else { return nil }
+    guard settings(of: service).hasHealthCheck,
+      wait > plan.startupDuration(of: service.name) + Self.healthCheckAllowance
+    else { return nil }
     return makeFinding(
       .slowHealthCheck, for: service,
       evidence:
@@ -52,10 +54,11 @@ extension OutageAnalyzer {
 
   func detectTrafficBeforeListening(_ service: Measurement) -> ExperimentFinding? {
     let times = monitor.periodsNotListening(of: service.name)
+    if times.isEmpty { return nil }
     var count = 0
     var entryPoints: [String] = []
     for (probe, losses) in zip(steady.probes, monitor.losses)
-    where plan.requiredServices(of: probe).contains(service.name) {
+    where !losses.isEmpty && plan.requiredServices(of: probe).contains(service.name) {
       // The only task of a store is down until it listens, with or without a health check.
       if probe.service != service.name, probe.routedTo != service.name, steady.replicas[service.name] == 1 { continue }
       let early = losses.count { loss in
@@ -81,9 +84,9 @@ extension OutageAnalyzer {
 
   /// Reports requests that Traefik lost while the service behind it had a serving task.
   func detectStaleRoute(_ service: Measurement) -> ExperimentFinding? {
-    guard let entry = stackEntry(of: service),
-      !entry.labels.contains(where: { $0.key.hasSuffix(".lbswarm") && $0.value == "true" }),
-      !service.shortages.isEmpty || !impact.events.isDisjoint(with: [.update, .other])
+    guard !service.shortages.isEmpty || !impact.events.isDisjoint(with: [.update, .other]),
+      plan.probes.contains(where: { $0.routedTo == service.name }), let entry = stackEntry(of: service),
+      !entry.labels.contains(where: { $0.key.hasSuffix(".lbswarm") && $0.value == "true" })
     else { return nil }
     var harm = UserFacingImpact(isPartial: steady.replicas[service.name] != 1)
     for (probe, port) in plan.portMeasurements(in: result, dependingOn: service.name)
@@ -116,11 +119,9 @@ extension OutageAnalyzer {
     return found
   }
 
-  func detectMovedHostPort(_ service: Measurement) -> ExperimentFinding? {
-    let isLost = zip(steady.probes, result.ports).contains {
-      $0.isHostMode && $0.service == service.name && $1.endsInOutage
-    }
-    guard isLost, !service.endsShort, haveRunningTasksChanged(of: service) else { return nil }
+  func detectMovedHostPort(_ service: Measurement, servicesWithClosedHostPort: [String]) -> ExperimentFinding? {
+    guard servicesWithClosedHostPort.contains(service.name), !service.endsShort, haveRunningTasksChanged(of: service)
+    else { return nil }
     let orGlobal =
       plan.application[service.name].isSingleWriter ? "" : ", or run the service with `deploy.mode: global`"
     return makeFinding(

@@ -6,10 +6,9 @@ import World
 extension OutageAnalyzer {
   func detectUpdateProblem(_ service: Measurement) -> ExperimentFinding? {
     guard let after else { return nil }
-    let status = after.services[service.name]?["UpdateStatus"] ?? .null
-    let state = status["State"].string ?? ""
+    let state = settings(of: service).updateState
     if state == "paused" || state.hasPrefix("rollback") {
-      let error = after.lastError(of: service.name) ?? status["Message"].string ?? ""
+      let error = after.lastError(of: service.name) ?? settings(of: service).updateMessage
       var found = makeFinding(
         .updateFailed, for: service, evidence: "The update of \(service.name) failed (\(state)): \(error).",
         remedy: "Correct the new version"
@@ -23,10 +22,6 @@ extension OutageAnalyzer {
       return found
     }
     return state == "updating" ? detectStuckUpdate(service, in: after) : detectUpdateThatStopsFirst(service)
-  }
-
-  private func usesStartFirstUpdates(_ service: Measurement) -> Bool {
-    serviceSpecJSON(of: service)["UpdateConfig"]["Order"] == "start-first"
   }
 
   /// Reports a rolling update that cannot finish. Either no node can run the new task, or the new task's node went down
@@ -47,7 +42,7 @@ extension OutageAnalyzer {
     var found = makeFinding(
       .updateStuck, for: service, evidence: "The update of \(service.name) never ends: \(error).",
       remedy: "Give the new task a node that meets its constraints and reservations.")
-    if usesStartFirstUpdates(service) {
+    if settings(of: service).updatesStartFirst {
       found.remedy = "Set `deploy.update_config.order: stop-first`, so that the old task makes room for the new one."
       found.change = .stopFirst
     }
@@ -59,7 +54,7 @@ extension OutageAnalyzer {
     let description = plan.application[service.name]
     // Two tasks at once must not write to one folder, so stop-first is right for such a service.
     guard impact.events.contains(.update), !service.outages.isEmpty, impact.lostNodes.isEmpty,
-      !usesStartFirstUpdates(service),
+      !settings(of: service).updatesStartFirst,
       !description.isSingleWriter, description.members.isEmpty,
       description.state != .data || description.storage == .shared
     else { return nil }

@@ -24,18 +24,20 @@ struct OutageAnalyzer {
 
   var findings: [ExperimentFinding] {
     var findings = after == nil ? [lostQuorum] : []
-    for service in result.services { findings += self.findings(for: service) }
+    let closed = zip(steady.probes, result.ports).filter { $0.isHostMode && $1.endsInOutage }.map(\.0.service)
+    for service in result.services { findings += self.findings(for: service, servicesWithClosedHostPort: closed) }
     findings += findingsForUnexplainedOutages(given: findings) + observationsOnReturnedNodes
     return findings.map(addingTriggerAndHarm)
   }
 
-  private func findings(for service: Measurement) -> [ExperimentFinding] {
+  private func findings(for service: Measurement, servicesWithClosedHostPort: [String]) -> [ExperimentFinding] {
     let rules =
       plan.application[service.name].members.isEmpty
       ? [detectSingleReplica, detectColocatedReplicas, detectUnreplacedTasks, detectConcurrentWriters]
       : [detectLostStoreQuorum, detectSingleEntryMemberOutage]
     let common = [
-      detectSlowHealthCheck, detectLostData, detectTrafficBeforeListening, detectStaleRoute, detectMovedHostPort,
+      detectSlowHealthCheck, detectLostData, detectTrafficBeforeListening, detectStaleRoute,
+      { detectMovedHostPort($0, servicesWithClosedHostPort: servicesWithClosedHostPort) },
       detectUpdateProblem,
     ]
     let found = (rules + common).compactMap { $0(service) }
@@ -63,8 +65,8 @@ struct OutageAnalyzer {
 
   // MARK: What the rules share
 
-  func serviceSpecJSON(of service: Measurement) -> JSON {
-    (after ?? steady.view).services[service.name]?["Spec"] ?? .null
+  func settings(of service: Measurement) -> SwarmStateSnapshot.Service {
+    (after ?? steady.view).services[service.name] ?? SwarmStateSnapshot.Service()
   }
 
   func stackEntry(of service: Measurement) -> StackService? { plan.application.facts[service.name]?.service }

@@ -47,10 +47,10 @@ extension ExperimentPlan {
     var harm = UserFacingImpact(losesData: own.lostData)
     var worst = own.outages.isEmpty ? nil : own
     var isOnlyCause = true
+    let disturbed = run.services.filter { own.outages.isEmpty ? !$0.outages.isEmpty : $0.wasHit }
     for (probe, port) in portMeasurements(in: run, dependingOn: service) where port.lost > 0 {
       if !harm.entryPoints.contains(probe.displayName) { harm.entryPoints.append(probe.displayName) }
       let others = requiredServices(of: probe).filter { $0 != service && !application[service].members.contains($0) }
-      let disturbed = run.services.filter { own.outages.isEmpty ? !$0.outages.isEmpty : $0.wasHit }
       if disturbed.contains(where: { others.contains($0.name) }) { isOnlyCause = false }
       if worst == nil || worst?.requests == 0 || port.outages.length > worst?.outages.length ?? .zero { worst = port }
     }
@@ -67,8 +67,8 @@ extension ExperimentPlan {
   func portMeasurements(in run: ScenarioResult, dependingOn service: String)
     -> [(probe: AvailabilityProbe, port: ScenarioResult.AvailabilityMeasurement)]
   {
-    run.ports.compactMap { port in
-      probes.first { $0.name == port.name && requiredServices(of: $0).contains(service) }.map { ($0, port) }
-    }
+    let dependent = probes.filter { requiredServices(of: $0).contains(service) }
+    let byName = Dictionary(dependent.map { ($0.name, $0) }) { first, _ in first }
+    return run.ports.compactMap { port in byName[port.name].map { ($0, port) } }
   }
 }

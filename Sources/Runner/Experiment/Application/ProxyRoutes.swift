@@ -71,6 +71,10 @@ struct ProxyRoutes: Sendable {
     guard let reference = try? ImageReference(image),
       let base = try? ImagePersonaLibrary().persona(for: reference), let kind = base.proxyKind
     else { return }
+    // The default configuration of nginx has no route to another service.
+    if reference.familiarName == "nginx", proxy.builtImage == nil, files.sources.isEmpty, service.arguments.isEmpty {
+      return
+    }
     let imageFiles = base.initialFileTree()
     var copiedFiles = SortedMap<String, String>()
     let environment = ProgramEnvironment(

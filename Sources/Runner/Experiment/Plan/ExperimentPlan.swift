@@ -18,6 +18,7 @@ package struct ExperimentPlan: Sendable {
   /// The names of the services that are watched: the user's long-running ones, unless they are ignored.
   let services: [String]
   let probes: [AvailabilityProbe]
+  let probesByName: [String: AvailabilityProbe]
   private(set) var assumptions: [String] = []
   /// The lines of the report's "Not covered" section.
   private(set) var gaps: [String] = []
@@ -60,6 +61,7 @@ package struct ExperimentPlan: Sendable {
 
     let entryPoints = try EntryPointProbePlan(of: application, spec: spec)
     probes = entryPoints.probes
+    probesByName = Dictionary(entryPoints.probes.map { ($0.name, $0) }) { first, _ in first }
     unmeasured = entryPoints.unmeasured
     supplies = StackPrerequisites(for: deployed + later, input, reachesNodes: !isReal)
     images = try StandInImagePlan(

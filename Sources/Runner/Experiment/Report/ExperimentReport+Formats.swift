@@ -122,7 +122,7 @@ extension ExperimentReport.ScenarioSection {
       [
         "name": .string(row.name), "outageSeconds": row.outage.json,
         "runsHit": .int(Int64(row.hits.count)), "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
-        "fullStrengthSeconds": recoveryTime(of: row.name)?.json ?? .null,
+        "fullStrengthSeconds": row.recoveryTime?.json ?? .null,
       ]
     }
     return [

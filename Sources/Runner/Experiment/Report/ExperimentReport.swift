@@ -32,6 +32,8 @@ package struct ExperimentReport {
     var lost: Percentiles { Percentiles(hits.map { Double($0.lost) }) }
     /// The number of runs in which the outage lasted until the end.
     var unrecoveredRunCount: Int { samples.count(where: \.measure.endsInOutage) }
+    /// The distribution of a service's recovery times, in seconds; nil if it never recovered in some run.
+    var recoveryTime: Percentiles? { Percentiles(recoveryTimesOf: samples.map { [$0.measure] }) }
   }
 
   struct ScenarioSection {
@@ -76,13 +78,7 @@ package struct ExperimentReport {
     /// Returns the distribution of recovery times over all runs, in seconds. Recovery lasts from the first missing
     /// replica until all are back. Returns nil if any run never recovered.
     func recoveryTime(of service: String? = nil) -> Percentiles? {
-      let measures = runs.map { $0.services.filter { service ?? $0.name == $0.name } }
-      if measures.joined().contains(where: \.endsShort) { return nil }
-      return Percentiles(
-        measures.map { all in
-          let times = all.flatMap(\.shortages)
-          return ((times.map(\.end).max() ?? .zero) - (times.map(\.start).min() ?? .zero)).inSeconds
-        })
+      Percentiles(recoveryTimesOf: runs.map { $0.services.filter { service ?? $0.name == $0.name } })
     }
   }
 
@@ -169,9 +165,10 @@ package struct ExperimentReport {
   /// labelled with its variant's name.
   func mergeLinesAcrossVariants(_ lines: (ExperimentPlan) -> [String]) -> [String] {
     var seen = Set<String>()
-    return plans.flatMap { plan in
-      lines(plan).map { line in plans.allSatisfy { lines($0).contains(line) } ? line : "\(plan.spec.variant): \(line)"
-      }
+    let linesByPlan = plans.map(lines)
+    let sets = linesByPlan.map { Set($0) }
+    return zip(plans, linesByPlan).flatMap { plan, lines in
+      lines.map { line in sets.allSatisfy { $0.contains(line) } ? line : "\(plan.spec.variant): \(line)" }
     }.filter { seen.insert($0).inserted }
   }
 
@@ -258,7 +255,7 @@ extension ExperimentReport.ScenarioSection {
     if undecided == nil, !runs.contains(where: \.hadEffect) {
       undecided = "the fault hit nothing: no message, packet or pull met it"
     }
-    let criticalPorts = ports.filter { row in plan.probes.first { $0.name == row.name }.map(plan.isCritical) ?? true }
+    let criticalPorts = ports.filter { plan.probesByName[$0.name].map(plan.isCritical) ?? true }
     let criticalServices = services.filter { plan.application[$0.name].isCritical }
     if undecided == nil, !runs.isEmpty, !plan.spec.thresholds.isEmpty {
       undecided = Self.inconclusiveVerdictReason(plan, runs: runs, hasProbes: !criticalPorts.isEmpty)
@@ -313,7 +310,7 @@ extension ExperimentReport.ScenarioSection {
   var affectedRows: [ExperimentReport.MeasurementRow] {
     let shown = ports.filter { $0.lost.max > 0 }
     let others = services.filter { row in
-      !shown.contains { $0.service == row.name } && (row.outage.max > 0 || recoveryTime(of: row.name) == nil)
+      !shown.contains { $0.service == row.name } && (row.outage.max > 0 || row.recoveryTime == nil)
     }
     return (shown + others).sorted { ($1.outage.p95, $0.name) < ($0.outage.p95, $1.name) }
   }
@@ -333,6 +330,19 @@ struct Percentiles {
     median = percentile(50)
     p95 = percentile(95)
     max = percentile(100)
+  }
+}
+
+extension Percentiles {
+  /// Summarizes how long some services took to recover, given their measurements in each run. Fails if any of them
+  /// never recovered.
+  fileprivate init?(recoveryTimesOf runs: [[ScenarioResult.AvailabilityMeasurement]]) {
+    if runs.joined().contains(where: \.endsShort) { return nil }
+    self.init(
+      runs.map { measures in
+        let times = measures.flatMap(\.shortages)
+        return ((times.map(\.end).max() ?? .zero) - (times.map(\.start).min() ?? .zero)).inSeconds
+      })
   }
 }
 

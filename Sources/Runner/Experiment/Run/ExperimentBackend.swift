@@ -4,6 +4,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 import SimKernel
+import SwarmStore
 import World
 
 /// A cluster that an experiment can measure. Its nodes are numbered as in the experiment's plan.
@@ -26,8 +27,10 @@ package protocol ExperimentBackend: ClusterBackend {
   func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts
   /// Starts sending requests from outside the cluster to a node's port, until the probe is stopped.
   func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe
-  /// Returns a function that restores the current state, or nil if the backend cannot rewind.
-  func makeRestorePoint() -> (() -> Void)?
+  /// Returns false only if no probe has lost a request since the last call, so that the probes need not be asked.
+  func mayHaveLostRequestsSinceLastCall() -> Bool
+  /// Returns a leader's store. Returns nil if the node is not a working leader, and on real engines.
+  func store(ofLeader host: HostID) -> Store?
 }
 
 package protocol RunningProbe: AnyObject {

@@ -105,7 +105,9 @@ final class ScenarioExecutor {
       try backend.advanceTime(until: backend.now + .seconds(1))
       leader = backend.countReplicas(of: [], from: monitor.observer).leader
     }
-    return leader.flatMap { try? SwarmStateSnapshot(on: backend, at: $0, nodeNames: steady.nodeNames) }
+    guard let leader else { return nil }
+    if let store = backend.store(ofLeader: leader) { return SwarmStateSnapshot(of: store, nodeNames: steady.nodeNames) }
+    return try? SwarmStateSnapshot(on: backend, at: leader, nodeNames: steady.nodeNames)
   }
 
   // MARK: Time
@@ -254,8 +256,8 @@ final class ScenarioExecutor {
   }
 
   private var busiestNode: String {
-    func runningTaskCount(onNode name: String) -> Int { steady.view.tasks.count { $0.isRunning && $0.node == name } }
-    return backend.firstNodeNames.reversed().max { runningTaskCount(onNode: $0) < runningTaskCount(onNode: $1) } ?? ""
+    let counts = steady.view.runningTaskCounts
+    return backend.firstNodeNames.reversed().max { counts[$0, default: 0] < counts[$1, default: 0] } ?? ""
   }
 
   private func drainNodes(matching selector: String?) throws(ExperimentError) {

@@ -10,6 +10,11 @@ final class ScenarioMonitor {
     let outcome: ProbeFailure
   }
 
+  private struct ClusteredStore {
+    let memberIndices: [Int]
+    let quorum: Int
+  }
+
   private struct ActiveProbe {
     let entry: HostID
     let began: Duration
@@ -20,6 +25,8 @@ final class ScenarioMonitor {
   /// preferred.
   private(set) var observer: HostID = HostID(0)
   private(set) var replicaCounts: ReplicaCounts
+  /// Whether a recovery or an update is in progress.
+  private(set) var isProgressing: Bool
   /// The lost requests of each probe.
   private(set) var losses: [[LostRequest]]
   /// For each service, the periods during which a task received traffic before its server was listening.
@@ -30,7 +37,6 @@ final class ScenarioMonitor {
   private(set) var lastLoss: Duration?
   /// For each service, the periods during which the service was down while a new task waited to pass its health check.
   private var healthWaits: [[Outage]]
-  private let application: ApplicationDescription
   private let backend: any ExperimentBackend
   private let steady: SteadyState
   private let began: Instant
@@ -39,55 +45,64 @@ final class ScenarioMonitor {
   private var desired: [Int]
   private var avoided: Set<HostID>?
   private var lastSample: Duration = .zero
+  /// The time up to which the services' outages and other periods are recorded. The replica counts have been the same
+  /// in all samples since then.
+  private var recordedUntil: Duration = .zero
+  private var isAtFullStrength: Bool = true
   private let names: [String]
+  private let serviceIndices: [String: Int]
+  /// For each service, the clustered data store of which it is a member; nil if there is none.
+  private let stores: [ClusteredStore?]
 
   init(of steady: SteadyState, application: ApplicationDescription, on backend: any ExperimentBackend) {
-    self.application = application
     self.steady = steady
     self.backend = backend
     began = backend.now
     names = steady.replicas.keys
+    let indices = Dictionary(uniqueKeysWithValues: zip(names, names.indices))
+    serviceIndices = indices
+    stores = names.map { name in
+      let description = application[name]
+      if description.members.isEmpty { return nil }
+      return ClusteredStore(memberIndices: description.members.compactMap { indices[$0] }, quorum: description.quorum)
+    }
     desired = steady.replicas.values
     services = names.map { ScenarioResult.AvailabilityMeasurement(name: $0, service: $0) }
     senders = steady.probes.map { _ in nil }
     losses = steady.probes.map { _ in [] }
     notListeningTimes = names.map { _ in [] }
     healthWaits = names.map { _ in [] }
-    replicaCounts = backend.countReplicas(of: names, from: observer)
+    let counts = backend.countReplicas(of: names, from: observer)
+    replicaCounts = counts
+    isProgressing = counts.isProgressing
   }
 
   var elapsed: Duration { backend.now - began }
-  var isAtFullStrength: Bool { !services.contains(where: \.endsShort) }
-  /// Whether a recovery or an update is in progress.
-  var isProgressing: Bool {
-    replicaCounts.isUpdating || replicaCounts.services.contains { $0.notListening + $0.awaitingHealth > 0 }
-  }
 
   /// Returns whether a task of a service is starting, or any update is in progress.
   func isRecovering(_ service: String) -> Bool {
-    guard let counts = names.firstIndex(of: service).map({ replicaCounts.services[$0] }) else { return false }
+    guard let counts = serviceIndices[service].map({ replicaCounts.services[$0] }) else { return false }
     return replicaCounts.isUpdating || counts.notListening + counts.awaitingHealth > 0
   }
 
   func periodsNotListening(of service: String) -> [Outage] {
-    names.firstIndex(of: service).map { notListeningTimes[$0] } ?? []
+    serviceIndices[service].map { notListeningTimes[$0] } ?? []
   }
 
   /// Returns the longest time for which a service was down while a new task waited for its health check.
   func longestHealthWait(of service: String) -> Duration {
-    names.firstIndex(of: service).flatMap { healthWaits[$0].map { $0.end - $0.start }.max() } ?? .zero
+    serviceIndices[service].flatMap { healthWaits[$0].map { $0.end - $0.start }.max() } ?? .zero
   }
 
   /// Returns whether a service has no task that serves requests. For a member of a clustered data store, returns
   /// whether the store has lost its quorum.
-  private func isDown(_ service: String) -> Bool {
-    let description = application[service]
-    if description.members.isEmpty { return servingReplicaCount(service) == 0 }
-    return description.members.reduce(0) { $0 + servingReplicaCount($1) } < description.quorum
+  private func isDown(serviceAt index: Int) -> Bool {
+    guard let store = stores[index] else { return replicaCounts.services[index].serving == 0 }
+    return store.memberIndices.reduce(0) { $0 + replicaCounts.services[$1].serving } < store.quorum
   }
 
   func servingReplicaCount(_ service: String) -> Int {
-    names.firstIndex(of: service).map { replicaCounts.services[$0].serving } ?? 0
+    serviceIndices[service].map { replicaCounts.services[$0].serving } ?? 0
   }
 
   /// Starts the probes, or moves them away from nodes that a fault is about to hit, as a load balancer would.
@@ -104,26 +119,47 @@ final class ScenarioMonitor {
   }
 
   func sampleAvailability() {
-    let previous = lastSample
     let now = elapsed
-    replicaCounts = backend.countReplicas(of: names, from: observer)
-    lastSample = now
-    for (index, count) in replicaCounts.services.enumerated() {
-      desired[index] = count.desired ?? desired[index]
-      services[index].endsShort = count.serving < desired[index]
-      services[index].endsInOutage = isDown(names[index]) && desired[index] > 0
-      if services[index].endsShort { services[index].shortages.appendOrExtendOutage(from: previous, to: now) }
-      if services[index].endsInOutage { services[index].outages.appendOrExtendOutage(from: previous, to: now) }
-      if count.serving == 0, count.awaitingHealth > 0 {
-        healthWaits[index].appendOrExtendOutage(from: previous, to: now)
-      }
-      if count.notListening > 0 { notListeningTimes[index].appendOrExtendOutage(from: previous, to: now) }
+    let counts = backend.countReplicas(of: names, from: observer)
+    if lastSample == .zero || counts != replicaCounts {
+      recordPeriodsUntilLastSample()
+      replicaCounts = counts
+      classifyServices()
     }
+    lastSample = now
     collectLostRequests()
     if !isAtFullStrength || isProgressing || replicaCounts.leader == nil { lastDisruption = now }
   }
 
+  /// Decides from the current replica counts which services lack replicas, and which are down.
+  private func classifyServices() {
+    isAtFullStrength = true
+    isProgressing = replicaCounts.isProgressing
+    for (index, count) in replicaCounts.services.enumerated() {
+      desired[index] = count.desired ?? desired[index]
+      let isShort = count.serving < desired[index]
+      let isInOutage = isDown(serviceAt: index) && desired[index] > 0
+      services[index].endsShort = isShort
+      services[index].endsInOutage = isInOutage
+      if isShort { isAtFullStrength = false }
+    }
+  }
+
+  /// Records the periods of the samples that were taken since the replica counts last changed.
+  private func recordPeriodsUntilLastSample() {
+    let start = exchange(&recordedUntil, with: lastSample)
+    let end = lastSample
+    if start == end { return }
+    for (index, count) in replicaCounts.services.enumerated() {
+      if services[index].endsShort { services[index].shortages.appendOrExtendOutage(from: start, to: end) }
+      if services[index].endsInOutage { services[index].outages.appendOrExtendOutage(from: start, to: end) }
+      if count.serving == 0, count.awaitingHealth > 0 { healthWaits[index].appendOrExtendOutage(from: start, to: end) }
+      if count.notListening > 0 { notListeningTimes[index].appendOrExtendOutage(from: start, to: end) }
+    }
+  }
+
   private func collectLostRequests() {
+    guard backend.mayHaveLostRequestsSinceLastCall() else { return }
     for (index, sender) in senders.enumerated() {
       guard let sender else { continue }
       for (number, outcome) in sender.running.takeLostRequests() {
@@ -139,6 +175,7 @@ final class ScenarioMonitor {
 
   /// Waits for the requests in flight, and returns the measurements.
   func finishMeasurements() throws(ExperimentError) -> ScenarioResult {
+    recordPeriodsUntilLastSample()
     var result = ScenarioResult()
     result.window = lastSample
     result.services = services
@@ -158,6 +195,10 @@ final class ScenarioMonitor {
     }
     return result
   }
+}
+
+extension ReplicaCounts {
+  fileprivate var isProgressing: Bool { isUpdating || services.contains { $0.notListening + $0.awaitingHealth > 0 } }
 }
 
 extension [Outage] {

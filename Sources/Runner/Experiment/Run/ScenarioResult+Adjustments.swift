@@ -9,9 +9,10 @@ extension ScenarioResult {
     for index in services.indices {
       services[index].wasHit = hitsEverything || !services[index].shortages.isEmpty || !services[index].outages.isEmpty
     }
+    let hit = Set(services.filter(\.wasHit).map(\.name))
     for (index, port) in ports.enumerated() {
-      let required = plan.probes.first { $0.name == port.name }.map(plan.requiredServices) ?? []
-      ports[index].wasHit = port.lost > 0 || services.contains { $0.wasHit && required.contains($0.name) }
+      let required = plan.probesByName[port.name].map(plan.requiredServices) ?? []
+      ports[index].wasHit = port.lost > 0 || !hit.isDisjoint(with: required)
     }
   }
 

@@ -7,7 +7,7 @@ import SimKernel
 import SimServers
 
 /// The deployed and stable state of an experiment's stacks, from which every scenario starts.
-struct SteadyState {
+package struct SteadyState: Sendable {
   /// The replica count of each running service. Services whose tasks have completed are left out.
   private(set) var replicas: SortedMap<String, Int> = [:]
   /// The availability probes that passed a test run. The test run also decided whether each probe sends HTTP requests
@@ -26,7 +26,7 @@ struct SteadyState {
   private static let traefikPeriod: Duration = .seconds(15)
   private static let manager: HostID = HostID(0)
 
-  init(of plan: ExperimentPlan, on backend: any ExperimentBackend, seed: UInt64) throws(ExperimentError) {
+  package init(of plan: ExperimentPlan, on backend: any ExperimentBackend, seed: UInt64) throws(ExperimentError) {
     nodeNames = try Self.labelNodes(of: plan, on: backend)
     try Self.deployStacks(of: plan, on: backend)
     replicas = try Self.awaitReplicas(of: plan.services, on: backend, nodeNames: nodeNames)
