@@ -120,6 +120,22 @@ import Testing
     #expect(!report.overrideFile(checkedWith: TestExperiment.simulate).includes("replicas"))
   }
 
+  @Test("a shorter health check interval is written to the override file as a comment") func shorterInterval() throws {
+    let stack = "services:\n  x: {image: me/x, healthcheck: {test: curl -f localhost}}"
+    let report = try TestExperiment(stack, Self.smallCluster + ["--fault", "kill-task s_x.1"]).run(tryingRemedies: true)
+    let lines = report.overrideFile(checkedWith: TestExperiment.simulate).split(separator: "\n")
+    let mentions = lines.filter { String($0).includes("interval:") }
+    #expect(!mentions.isEmpty && mentions.allSatisfy { $0.hasPrefix("#") })
+  }
+
+  @Test("after an inconclusive run, the override file does not claim that no change helped") func inconclusiveFix()
+    throws
+  {
+    let report = try TestExperiment("services:\n  x: {image: nginx}", Self.smallCluster + ["--fault", "kill worker9"])
+      .run()
+    #expect(report.overrideFile(checkedWith: TestExperiment.simulate).hasPrefix("# The experiment was inconclusive"))
+  }
+
   private static let etcd = (1...3).map {
     "  e\($0): {image: bitnami/etcd, environment: {ETCD_INITIAL_CLUSTER: a}, deploy: {placement: {constraints: [node.hostname == worker\($0)]}}}\n"
   }.joined()

@@ -98,8 +98,13 @@ extension ExperimentReport {
       }
     }
     let files = plan.spec.stacks[0].files.map { "-c " + $0 }.joined(separator: " ")
+    var headline =
+      helpful.isEmpty ? "No change to the stack helped in the experiment." : "Changes that helped in the experiment."
+    if helpful.isEmpty, sections.contains(where: { $0.inconclusiveReason != nil }) {
+      headline = "The experiment was inconclusive, so it cannot tell whether a change to the stack would help."
+    }
     let header = [
-      helpful.isEmpty ? "No change to the stack helped in the experiment." : "Changes that helped in the experiment.",
+      headline,
       "Deploy with: docker stack deploy \(files) -c THIS_FILE \(stack)",
     ]
     let comments = (header + notes).flatMap { $0.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline) }

@@ -13,6 +13,11 @@ extension OutageAnalyzer {
     let tolerance = stackEntry(of: service)?.healthCheckTolerance ?? .zero
     // The start period keeps the time that a slow program had to start before its checks counted.
     let startPeriod: JSON = .string(tolerance.description)
+    let interval = stackEntry(of: service)?.definition["healthcheck"]["interval"].string.flatMap { Duration(go: $0) }
+    let manualStep =
+      interval ?? .seconds(30) > .seconds(5)
+      ? "Check that \(service.name) tolerates a health check every 5 s: a shorter stall then gets its task replaced."
+      : nil
     if impact.hungServices.contains(service.name), service.shortages.length > .minutes(1),
       TaskErrorCause.parseAll(in: after?.lastError(of: service.name) ?? "").contains(.unhealthy)
     {
@@ -20,7 +25,8 @@ extension OutageAnalyzer {
         .slowHealthCheck, for: service,
         evidence: "A task of \(service.name) hung, and it took \(service.shortages.length.tenths) s to replace it.",
         remedy: "Lower `healthcheck.interval` and `timeout`, which are 30 s each unless set, or `retries`.",
-        change: ServiceOverride(["healthcheck": ["interval": "5s", "timeout": "10s", "start_period": startPeriod]]))
+        change: ServiceOverride(
+          ["healthcheck": ["interval": "5s", "timeout": "10s", "start_period": startPeriod]], manualStep: manualStep))
     }
     guard settings(of: service).hasHealthCheck,
       wait > plan.startupDuration(of: service.name) + Self.healthCheckAllowance
@@ -30,7 +36,7 @@ extension OutageAnalyzer {
       evidence:
         "\(service.name) was down \(downtimeText(of: service)); for \(wait.tenths) s a new task waited for its health check.",
       remedy: "Lower `healthcheck.interval`, and set `start_period` to the time that the program may need to start.",
-      change: ServiceOverride(["healthcheck": ["interval": "5s", "start_period": startPeriod]]))
+      change: ServiceOverride(["healthcheck": ["interval": "5s", "start_period": startPeriod]], manualStep: manualStep))
   }
 
   /// Returns a stack change that adds a health check to a service that has none. The check uses curl, so the user must
