@@ -34,7 +34,7 @@ import World
       .runDocker(["service", "update", "--detach", "--force", "s_web"])
     for fault in Self.faults {
       try backend.simulation.injectFault(fault.split(separator: " ").map(String.init))
-      for _ in 0..<125 {
+      for _ in 0..<200 {
         try backend.advanceTime(until: backend.now + backend.samplingInterval)
         var fresh = ReplicaCounter(services: plan.services)
         let expected = fresh.count(in: backend.simulation.world, from: HostID(0))
