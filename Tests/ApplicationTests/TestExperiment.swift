@@ -9,14 +9,24 @@ struct TestExperiment {
   let plan: ExperimentPlan
 
   init(_ stack: String, _ arguments: [String] = [], files: [String: String] = [:]) throws {
+    try self.init(
+      arguments: ["-c", "stack.yml", "--rate", "5"] + arguments, files: files.merging(["stack.yml": stack]) { $1 })
+  }
+
+  /// Creates the experiment that an experiment file describes.
+  init(file: String, files: [String: String]) throws {
+    try self.init(arguments: ["experiment.yml"], files: files.merging(["experiment.yml": file]) { $1 })
+  }
+
+  private init(arguments: [String], files: [String: String]) throws {
     var input = RecordedExperimentInput()
     input.workingDirectory = "/app"
-    for (path, text) in files.merging(["stack.yml": stack], uniquingKeysWith: { $1 }) {
+    for (path, text) in files {
       input.files["/app/" + path] = Array(text.utf8)
       let parts = ["", "app"] + path.split(separator: "/").map(String.init)
       for end in 2..<parts.count { input.folders[parts[..<end].joined(separator: "/"), default: []].append(parts[end]) }
     }
-    let options = try ExperimentDefinitionOptions.parse(["-c", "stack.yml", "--rate", "5"] + arguments)
+    let options = try ExperimentDefinitionOptions.parse(arguments)
     plan = try options.makePlans(reading: ExperimentInputReader(input))[0]
   }
 

@@ -49,7 +49,9 @@ import World
         shown.append(try get("/containers/\(id)/logs?stdout=1&stderr=1&timestamps=1"))
       }
       return shown
-        + simulation.world[Self.node].engine.events(from: 0).map { "\($0.instant) \($0.action) \($0.attributes)" }
+        + simulation.world[Self.node].engine.events(fromSequenceNumber: 0).map {
+          "\($0.instant) \($0.action) \($0.attributes)"
+        }
     }
   }
 
@@ -108,7 +110,7 @@ import World
 
   @Test("a client that follows the events sees each run when it happens") func follower() throws {
     var lab = try Lab(image: "nginx:alpine", check: "curl -f localhost", sleeps: true)
-    let stream = lab.simulation.openRequest(EngineRequest("GET", "/events"), at: Lab.node)
+    let stream = lab.simulation.startStreamingRequest(EngineRequest("GET", "/events"), at: Lab.node)
     lab.simulation.advance(by: .seconds(3))
     #expect(String(decoding: lab.simulation[response: stream].body, as: UTF8.self).includes("exec_die"))
   }

@@ -105,9 +105,13 @@ public struct Simulation: Sendable {
     tryBufferPendingResponseParts()
   }
 
-  /// Runs the simulation until it produces output for a client, or until the clock reaches `limit`.
-  public mutating func advanceUntilOutput(deadline limit: Instant) {
-    while run(until: limit, atMost: 1) > 0, !tryBufferPendingResponseParts() {}
+  /// Runs the simulation until it produces output for a client, and returns true. Returns false if the clock reaches
+  /// `deadline` first.
+  public mutating func tryAdvanceToOutput(dueBy deadline: Instant) -> Bool {
+    while run(until: deadline, atMost: 1) > 0 {
+      if tryBufferPendingResponseParts() { return true }
+    }
+    return false
   }
 
   /// Checks all of the simulation's invariants against its current state.

@@ -55,10 +55,11 @@ extension Engine {
   public var publishedPorts: [BoundHostPort] {
     if memory.running.isEmpty { return [] }
     var ports: [BoundHostPort] = []
-    for (number, run) in memory.running {
-      let container = disk.containers[existing: number]
-      ports += container.boundPorts
-      guard container.host.value.effectiveNetworkMode == "host", run.process != nil else { continue }
+    for number in memory.running.keys {
+      ports += disk.containers[existing: number].boundPorts
+      guard disk.containers[existing: number].host.value.effectiveNetworkMode == "host",
+        memory.running[existing: number].process != nil
+      else { continue }
       ports += listeningPorts(of: number).map { port in
         BoundHostPort(port, address: .any, hostPort: port.number)
       }

@@ -21,7 +21,7 @@ extension Engine {
   /// The most intervals that a check sleeps for. It bounds the work of one replay.
   private static let longestSleepInIntervals: Int64 = 100
 
-  public var hasSleepingHealthChecks: Bool { memory.sleepingChecks.first != nil }
+  public var hasSleepingHealthChecks: Bool { memory.sleepingChecks.nextDeadline != nil }
 
   /// Returns whether a read-only health check runs at this instant. Its connections within its container take no time.
   public func runsReadOnlyHealthCheck(at now: Instant) -> Bool { memory.latestReadOnlyCheck?.instant == now }

@@ -65,7 +65,7 @@ public struct Engine: Sendable {
   }
 
   /// When `advance` must next be called; nil if nothing is pending.
-  public var nextDeadline: Instant? { memory.deadlines.first?.instant }
+  public var nextDeadline: Instant? { memory.deadlines.nextDeadline }
 
   /// Handles all deadlines up to `now`, in chronological order.
   public mutating func advance(to now: Instant, into out: inout Outbox<EngineClientNotification>) {

@@ -48,7 +48,7 @@ struct WebServer: Sendable {
 
   var nextDeadline: Instant? {
     let calls = earliest(caller.nextDeadline, dependencies.nextDeadline)
-    return earliest(earliest(deadlines.first?.instant, calls), proxy?.nextDeadline)
+    return earliest(earliest(deadlines.nextDeadline, calls), proxy?.nextDeadline)
   }
 
   mutating func step(

@@ -48,11 +48,12 @@ package final class InProcessBackend: ClusterBackend {
   package init(
     _ nodes: [WorldConfiguration.NodeConfiguration], managers: Int, seed: UInt64, catalog: ImagePersonaCatalog,
     checker: InvariantChecker? = nil,
-    recorder: TraceRecorder? = nil, commands: ContainerCommandProvider = .docker
+    recorder: TraceRecorder? = nil, commands: ContainerCommandProvider = .docker, skipsDecidedWork: Bool = true
   ) throws(SwarmSetupError) {
     var plan = WorldConfiguration(seed: seed, nodes: nodes)
     plan.engine = catalog.engine
     plan.engine.commands = commands
+    plan.engine.skipsDecidedWork = skipsDecidedWork
     simulation = Simulation(plan, checker: checker)
     firstNodeNames = nodes.map(\.name)
     simulation.recorder = recorder
@@ -72,7 +73,7 @@ package final class InProcessBackend: ClusterBackend {
     replicaCounter = ReplicaCounter(services: [])
   }
 
-  package var now: Instant { simulation.now }
+  package var now: Instant { simulation.world.now }
   package var elapsed: Instant { now + timeInPauses }
   package var date: Timestamp { VirtualTimeEpoch.fixed.date(at: now) }
 
@@ -121,17 +122,6 @@ package final class InProcessBackend: ClusterBackend {
 
   package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) {
     if let host = simulation.world.host(named: node) { simulation.acceptInput(.files(host, changes)) }
-  }
-}
-
-extension Simulation {
-  /// Runs the simulation until it produces output for a client, and returns true. Returns false if the clock reaches
-  /// `deadline` first.
-  fileprivate mutating func tryAdvanceToOutput(dueBy deadline: Instant) -> Bool {
-    while run(until: deadline, atMost: 1) > 0 {
-      if tryBufferPendingResponseParts() { return true }
-    }
-    return false
   }
 }
 

@@ -28,7 +28,7 @@ struct ReverseProxyState: Sendable {
   var lastSocket: Int = 0
   var reportedGaps: [String] = []
 
-  var nextDeadline: Instant? { earliest(deadlines.first?.instant, config.discovery?.nextPoll) }
+  var nextDeadline: Instant? { earliest(deadlines.nextDeadline, config.discovery?.nextPoll) }
 }
 
 extension WebServer {

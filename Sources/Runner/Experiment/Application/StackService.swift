@@ -124,15 +124,25 @@ extension StackService.Mount {
 extension String {
   /// Returns whether the whole string matches a pattern in which `*` stands for any text, including slashes.
   func matches(wildcard pattern: String) -> Bool {
-    let parts = pattern.split(separator: "*", omittingEmptySubsequences: false).map(String.init)
-    guard parts.count > 1, let first = parts.first, let last = parts.last else { return self == pattern }
-    guard hasPrefix(first) else { return false }
-    var rest = String(dropFirst(first.count))
-    for part in parts.dropFirst().dropLast() where !part.isEmpty {
-      guard let range = rest.firstRange(of: part) else { return false }
-      rest = String(rest[range.upperBound...])
+    let (text, pattern) = (Array(utf8), Array(pattern.utf8))
+    var (textIndex, patternIndex) = (0, 0)
+    // Where matching resumes if the last star must take one more byte.
+    var retry: (textIndex: Int, patternIndex: Int)?
+    while textIndex < text.count {
+      if patternIndex < pattern.count, pattern[patternIndex] == UInt8(ascii: "*") {
+        patternIndex += 1
+        retry = (textIndex + 1, patternIndex)
+      } else if patternIndex < pattern.count, pattern[patternIndex] == text[textIndex] {
+        textIndex += 1
+        patternIndex += 1
+      } else if let next = retry {
+        (textIndex, patternIndex) = next
+        retry?.textIndex += 1
+      } else {
+        return false
+      }
     }
-    return rest.hasSuffix(last)
+    return pattern[patternIndex...].allSatisfy { $0 == UInt8(ascii: "*") }
   }
 
   /// Returns whether this absolute path is the folder or lies below it.

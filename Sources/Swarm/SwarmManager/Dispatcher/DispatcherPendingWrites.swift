@@ -124,8 +124,11 @@ struct DispatcherPendingWrites: Sendable {
   }
 
   private mutating func writeRegistrations(in tx: inout Transaction) {
-    while !registrations.isEmpty && !tx.isFull {
-      let registration = registrations.removeFirst()
+    var handledCount = 0
+    defer { registrations.removeFirst(handledCount) }
+    while handledCount < registrations.count && !tx.isFull {
+      let registration = registrations[handledCount]
+      handledCount += 1
       guard var node = tx.store.nodes[registration.node]?.value else { continue }
       node.description = registration.description
       node.status.state = .ready
