@@ -26,10 +26,11 @@ import Testing
       "{image: example/edge, ports: [{target: 80, published: 80, mode: host}], environment: [API_URL=http://app], "
         + "deploy: {mode: global}}",
     ]
+    let kind = rng.int(in: 0..<proxies.count)
     let text = """
       services:
-        proxy: \(proxies[rng.int(in: 0..<proxies.count)])
-        app: {image: example/app, environment: [API_URL=http://api, REDIS_HOST=cache], \(deploy(labels))}
+        proxy: \(proxies[kind])
+        app: {image: example/app, environment: [API_URL=http://api, REDIS_HOST=cache], \(deploy(kind == 0 ? labels : ""))}
         api: {image: example/api, ports: ['81:80'], environment: [DB_HOST=db], \(deploy(rng.int(in: 0..<2) == 0 ? "" : ", update_config: {order: start-first}"))}
         cache: {image: 'redis:7', deploy: {replicas: \(rng.int(in: 1..<3)), endpoint_mode: dnsrr}}
         db: {image: 'postgres:16', healthcheck: {test: pg_isready, interval: 5s}}
@@ -38,8 +39,8 @@ import Testing
   }
 
   private static let scenarios: [[String]] = [
-    ["fault: power-cut node-of(s_app.1) --for 12s", "fault: kill-task s_db.1", "update: force"],
-    ["fault: cut node-of(s_db.1) --for 9s", "fault: hang s_api.1 --for 6s", "fault: drain node-of(s_api.1)"],
+    ["fault: kill-task s_db.1", "update: force", "fault: power-cut worker2 --for 12s"],
+    ["fault: hang s_api.1 --for 6s", "fault: drain worker1", "fault: cut node-of(s_db.1) --for 9s"],
     ["fault: slow node-of(s_api.1) 300ms --for 5s", "fault: freeze node-of(s_app.1) --for 8s", "fault: stop worker1"],
   ]
 
@@ -73,8 +74,13 @@ import Testing
     let plan = try TestExperiment(file: experiment, files: files.merging(["stack.yml": stack]) { $1 }).plan
     let skipped = try run(plan, seed: seed, skips: true)
     let simulated = try run(plan, seed: seed, skips: false)
-    #expect(skipped.results.allSatisfy { $0.inconclusiveReason == nil && $0.ports.count == 2 }, "\(skipped.results)")
-    #expect(skipped.results.map { "\($0)" } == simulated.results.map { "\($0)" }, "seed \(seed):\n\(stack)")
+    #expect(skipped.results.compactMap(\.inconclusiveReason) == [])
+    #expect(skipped.results.map(\.ports.count) == [2, 2])
+    for (first, second) in zip(skipped.results, simulated.results) {
+      #expect(first.ports.map { "\($0)" } == second.ports.map { "\($0)" }, "\(first.performedSteps)\n\(stack)")
+      #expect(first.services.map { "\($0)" } == second.services.map { "\($0)" })
+      #expect(first.archived() == second.archived())
+    }
     #expect(skipped.sent < simulated.sent)
   }
 

@@ -29,7 +29,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
     arguments: [
       ("GET", "/_ping", "ping"), ("HEAD", "/_ping", "ping"), ("GET", "/v1.51/_ping", "ping"),
       ("GET", "/version", "version"), ("GET", "/info", "info"),
-      ("GET", "/events", "system(EngineAPI.EngineSystemCall.events"),
+      ("GET", "/events", "system(EngineAPI.SystemAPICall.events"),
       ("GET", "/system/df?type=image", "diskUsage([EngineAPI.DiskUsageKind.image])"),
       ("POST", "/swarm/leave?force=1", "leave(force: true)"), ("GET", "/swarm", "ControlAPIRequest.getCluster"),
       ("GET", "/swarm/unlockkey", "getUnlockKey"), ("GET", "/nodes", "listNodes"),
@@ -37,14 +37,15 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       ("DELETE", "/nodes/n1?force=true", #"removeNode("n1", force: true)"#), ("GET", "/services", "withStatus: false"),
       ("GET", "/services?status=T", "withStatus: true"), ("GET", "/v1.40/services?status=x", "withStatus: false"),
       ("GET", "/services/web?insertDefaults=True", #"getService("web", insertDefaults: true)"#),
-      ("DELETE", "/services/web", #"removeService("web"), EngineAPI.ControlReplyHTTPEncoding.empty"#),
+      ("DELETE", "/services/web", #"removeService("web"), EngineAPI.ControlReplyHTTPFormat.empty"#),
       ("GET", "/services/web/logs?stdout=1", #"service("web")"#), ("GET", "/tasks/t/logs?stderr=1", #"task("t")"#),
       ("GET", "/tasks", "listTasks"), ("GET", "/tasks/t", #"getTask("t")"#), ("GET", "/secrets", "listSecrets"),
-      ("DELETE", "/secrets/s", #"removeSecret("s"), EngineAPI.ControlReplyHTTPEncoding.noContent"#),
+      ("DELETE", "/secrets/s", #"removeSecret("s"), EngineAPI.ControlReplyHTTPFormat.noContent"#),
       ("GET", "/configs/c", "getConfig"),
-      ("GET", "/networks", "NetworkCall.list"), ("GET", "/networks/", "NetworkCall.list"),
+      ("GET", "/networks", "NetworkAPICall.list"), ("GET", "/networks/", "NetworkCall.list"),
       ("GET", "/networks/front?scope=swarm&verbose=1", #"inspect("front", scope: "swarm", isVerbose: true)"#),
-      ("DELETE", "/networks/front", #"NetworkCall.remove("front")"#), ("POST", "/networks/prune", "NetworkCall.prune"),
+      ("DELETE", "/networks/front", #"NetworkAPICall.remove("front")"#),
+      ("POST", "/networks/prune", "NetworkCall.prune"),
       ("GET", "/containers/json?all=1&limit=3", "limit: 3"),
       ("GET", "/containers/a/json", #"inspect("a", withSize: false)"#),
       ("POST", "/containers/a/stop?t=3", #"stop("a", signal: nil, seconds: Optional(3))"#),
@@ -53,16 +54,16 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       ("POST", "/containers/a/resize?h=24&w=80", #"resize("a", height: 24, width: 80)"#),
       ("HEAD", "/containers/a/archive?path=/etc", #"statPath("a", path: "/etc")"#),
       ("GET", "/containers/a/stats", "isStream: true"), ("GET", "/containers/a/stats?stream=0", "isStream: false"),
-      ("GET", "/exec/e/json", #"ExecCall.inspect("e")"#), ("GET", "/images/json", "ImageCall.list"),
+      ("GET", "/exec/e/json", #"ExecAPICall.inspect("e")"#), ("GET", "/images/json", "ImageCall.list"),
       (
         "GET", "/v1.51/images/10.0.0.1:5000/team/app:1/json",
-        #"ImageCall.inspect("10.0.0.1:5000/team/app:1", platform: "")"#
+        #"ImageAPICall.inspect("10.0.0.1:5000/team/app:1", platform: "")"#
       ),
       ("GET", "/distribution/10.0.0.1:5000/team/app:1/json", #"distribution("10.0.0.1:5000/team/app:1""#),
       ("POST", "/images/host:5000/bb/push?tag=1", #"push("host:5000/bb", tag: "1""#),
       ("POST", "/images/create?fromImage=h/bb&tag=1", #"name: "h/bb", tag: "1""#),
       ("DELETE", "/images/bb:1?force=1", #"remove("bb:1", force: true"#),
-      ("GET", "/volumes/v", #"VolumeCall.inspect("v", knowsSwarm: true)"#),
+      ("GET", "/volumes/v", #"VolumeAPICall.inspect("v", knowsSwarm: true)"#),
       ("GET", "/nodes/a%20b", #"getNode("a b")"#),
     ])
   func table(method: String, target: String, call: String) {

@@ -11,7 +11,7 @@ import Testing
       printf '%s\\n' 'stacks: stack.yml' 'scenarios: [{name: s, storm: {faults: 8, over: 2s, kinds: [kill]}}]' >e.yml
       swarmlab experiment e.yml --seeds 1 --managers 1 --workers 1
       """)
-    #expect(result.out.contains("s: skipped 6 of 8 faults, first in seed 1: `kill one(all)"), "\(result.out)")
+    #expect(result.out.contains("s: skipped 7 of 8 faults, first in seed 1: `kill one(all)"), "\(result.out)")
   }
 
   @Test("a lesson's progress that cannot be saved is reported")

@@ -12,16 +12,17 @@ import Workloads
 extension SwarmNode {
   /// Runs a change on the engine, and delivers the resulting engine events to the agent and to pending requests.
   ///
-  /// An error is rethrown; events emitted before it are still delivered.
+  /// An error is rethrown; events emitted before it are still delivered. Skipped health checks are replayed first, unless
+  /// the change is a step of a probe's request, which reads nothing that they write.
   public mutating func mutateEngineAndDeliverEvents<Result, Refusal: Error>(
-    at now: Instant,
+    at now: Instant, isForProbe: Bool = false,
     _ change: (inout Engine, inout Outbox<EngineClientNotification>) throws(Refusal) -> Result
   ) throws(Refusal) -> Result {
     var out = Outbox<EngineClientNotification>()
     defer { deliverEngineNotices(&out, at: now) }
     // The error for a missing network depends on whether the engine is in a swarm.
     engine.isInSwarm = swarm != nil
-    engine.replaySkippedHealthChecks(upTo: now)
+    if !isForProbe { engine.replaySkippedHealthChecks(upTo: now) }
     return try change(&engine, &out)
   }
 

@@ -150,6 +150,8 @@ public struct World: Sendable {
   var faultHits: SortedMap<FaultID, Int> = [:]
   /// The number of faults that had an effect on the cluster before they were healed.
   public internal(set) var effectiveFaults: Int = 0
+  /// How many faults and remedies have been applied since the world was created.
+  var appliedFaultCount: Int = 0
   var queue = EventQueue<SimulationEvent>()
   var network: SimNetwork<InterNodeMessage>
   /// The nodes' IP addresses, indexed by host ID.
@@ -296,6 +298,7 @@ public struct World: Sendable {
   /// Accepts an external input at the current virtual time.
   public mutating func acceptInput(_ input: SimulationInput) {
     last = nil
+    restartTrafficRNGIfProbesRun()
     traffic.observations = []
     hasher.mix(0xFFFF_0000)
     hasher.mix(UInt64(bitPattern: now.nanoseconds))
@@ -389,6 +392,7 @@ public struct World: Sendable {
     handledEvents += 1
     last = entry.event
     if !traffic.observations.isEmpty { traffic.observations.removeAll(keepingCapacity: true) }
+    restartTrafficRNGIfProbesRun()
     hasher.mix(UInt64(bitPattern: entry.instant))
     switch entry.event {
     case .wake(let host):

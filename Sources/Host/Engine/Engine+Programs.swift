@@ -272,6 +272,7 @@ extension Engine {
     // Move the program out of the table so that it is mutated in place while it reads the engine's state.
     memory.programs[existing: id].machine = NoOpNetworkProgram()
     var actions = Outbox<NetworkProgramAction>()
+    var hasChanged = false
     if case .server = program.role {
       let revision = program.machine.answerRevision
       withProgramEnvironment(of: program.container) {
@@ -280,13 +281,17 @@ extension Engine {
         program.machine.step(event, in: environment, at: now, into: &actions)
       }
       recordServerEventOfHealthCheck(event, for: id, in: program.container, at: now)
-      if program.machine.answerRevision != revision { recordChange(of: program.container) }
+      hasChanged = program.machine.answerRevision != revision
     } else {
-      if !runsReadOnlyHealthCheck(at: now) || !program.role.isHealthCheck { recordChange(of: program.container) }
+      hasChanged = !runsReadOnlyHealthCheck(at: now) || !program.role.isHealthCheck
       program.machine.step(event, in: programEnvironment(of: program.container), at: now, into: &actions)
     }
     let due = program.machine.nextDeadline
     memory.programs[id] = program
+    if hasChanged {
+      replaySkippedHealthChecks(upTo: now)
+      recordChange(of: program.container)
+    }
     if let due { memory.deadlines.set(.program(id), to: due) } else { memory.deadlines.cancel(.program(id)) }
     var inputs: [ProcessInput] = []
     for action in actions.drain() {
@@ -331,6 +336,7 @@ extension Engine {
     case (.write, .daemon): break
     case (.exit, .daemon): endNetworkProgram(id)
     case (.write(let stream, let bytes), .server):
+      replaySkippedHealthChecks(upTo: now)
       writeContainerOutput(bytes, to: stream == .output ? .output : .error, of: containerNumber, at: now, into: &out)
     case (.exit(let code), .command(_, let external)):
       endNetworkProgram(id)

@@ -79,8 +79,9 @@ struct AccountFile {
   static func readGroupFile(in files: FileTree) -> AccountFile { AccountFile(files.readText("/etc/group") ?? "") }
 
   private init(_ text: String) {
-    entries = text.split(separator: "\n").map { line in
-      AccountRecord(fields: line.split(separator: ":", omittingEmptySubsequences: false).map(String.init))
+    entries = Array(text.utf8).split(separator: UInt8(ascii: "\n")).map { line in
+      let fields = line.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false)
+      return AccountRecord(fields: fields.map { String(decoding: $0, as: UTF8.self) })
     }
   }
 

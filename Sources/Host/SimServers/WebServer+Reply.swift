@@ -88,7 +88,8 @@ extension WebServer {
     if hasBody, !isLarge { bytes.append(contentsOf: body) }
     out.post(.send(socket, bytes))
     if hasBody, isLarge { out.post(.send(socket, body)) }
-    if let log = site.log {
+    // Most requests of a probe are skipped, so a log of the others would mislead.
+    if let log = site.log, templateContext.programEnvironment.probeRequest == nil {
       var line = templateContext
       line.status = head.status
       line.size = hasBody ? body.count : 0

@@ -64,8 +64,9 @@ public struct ImagePersonaLibrary: Sendable {
     }
     if name.hasPrefix("lab/") || isStrict { throw .denied(repository: name) }
     let last = reference.lastComponent
+    let suffix = "/" + last
     let alike = (userPersonas + ImagePersonaLibrary.builtIn).filter {
-      $0.name.split(separator: "/").last.map(String.init) == last && !$0.name.hasPrefix("lab/")
+      ($0.name == last || $0.name.hasSuffix(suffix)) && !$0.name.hasPrefix("lab/")
     }
     if let exact = alike.first(where: { persona in tag.map { persona.tags.contains($0) } ?? false }) { return exact }
     if let general = alike.first(where: { $0.tags.isEmpty }) ?? alike.first { return general }

@@ -5,13 +5,8 @@ extension Persona {
   /// Returns the file system that this image's containers start with. It contains only the files that users commonly
   /// look at, not the whole image.
   public func initialFileTree() -> FileTree {
-    var tree = FileTree()
-    let directories = [
-      "/bin", "/dev", "/etc", "/home", "/proc", "/root", "/run", "/sbin", "/sys", "/tmp", "/usr/bin", "/usr/local/bin",
-      "/usr/sbin", "/usr/share", "/var/lib", "/var/log", "/var/tmp",
-    ]
+    var tree = Self.standardDirectories
     // These calls cannot fail in a new tree.
-    for directory in directories { try? tree.makeDirectory(directory, createsParents: true, at: .zero) }
     for (path, text) in systemFiles + files.map({ ($0.path, $0.text) }) {
       let parent = path.split(separator: "/").dropLast().joined(separator: "/")
       try? tree.makeDirectory("/" + parent, createsParents: true, at: .zero)
@@ -25,6 +20,17 @@ extension Persona {
     if hasDetailedFiles { addRealisticOwnersAndConfigFiles(&tree) }
     return tree
   }
+
+  /// The directories that every image has.
+  private static let standardDirectories: FileTree = {
+    var tree = FileTree()
+    let directories = [
+      "/bin", "/dev", "/etc", "/home", "/proc", "/root", "/run", "/sbin", "/sys", "/tmp", "/usr/bin", "/usr/local/bin",
+      "/usr/sbin", "/usr/share", "/var/lib", "/var/log", "/var/tmp",
+    ]
+    for directory in directories { try? tree.makeDirectory(directory, createsParents: true, at: .zero) }
+    return tree
+  }()
 
   private var systemFiles: [(String, String)] {
     var files = [("/etc/passwd", accounts.users), ("/etc/group", accounts.groups)]

@@ -85,7 +85,9 @@ extension LabModel {
     if state.facts.removeValue(forKey: key) != nil { return ["\(docker) \(kind) rm \(name)"] }
     state.facts[key] = ["config": action.text, "service": "1"][kind] ?? ""
     switch kind {
-    case "service": return ["\(docker) service create -d --name \(name) nginx"]
+    case "service":
+      // The health check sleeps once it has passed, so kills, rewinds and copies meet skipped runs.
+      return ["\(docker) service create -d --name \(name) --health-cmd 'curl -f localhost' --health-interval 2s nginx"]
     case "network": return ["\(docker) network create -d overlay \(name)"]
     default: return ["echo \(action.text) | \(docker) \(kind) create \(name) -"]
     }

@@ -50,9 +50,9 @@ public struct FaultInjectableTask: Sendable {
 extension World: FaultInjectableCluster {
   public var activeFaults: [ActiveFault] { faults.active }
 
-  /// The random number generator for choosing fault targets. It is derived from the seed, the event count and the time,
-  /// so that a replay selects the same targets.
-  public var targetRNG: SeededRNG { SeededRNG(seed: plan.seed, label: "fault/\(handledEvents)/\(now.nanoseconds)") }
+  /// The random number generator for choosing fault targets. It is derived from the seed, the number of faults so far
+  /// and the time, so that a replay selects the same targets.
+  public var targetRNG: SeededRNG { SeededRNG(seed: plan.seed, label: "fault/\(appliedFaultCount)/\(now.nanoseconds)") }
 
   public func hostname(of host: HostID) -> String { self[host].hostname }
 

@@ -41,6 +41,7 @@ extension World {
   mutating func applyFault(_ fault: Fault) { applyFault(FaultParser.TimedFault(fault: fault)) }
 
   mutating func applyFault(_ timedFault: FaultParser.TimedFault) {
+    appliedFaultCount += 1
     recordClusterMembership()
     // A task fault changes only its container, which the engine reports.
     if case .task = timedFault.fault {} else { wakeProbes(using: .cluster) }

@@ -84,6 +84,13 @@ extension World {
     traffic.schedule.append((.probeDue(id), due))
   }
 
+  /// Restarts the random stream of ordinary traffic from the current time, if probes run. Timers that one request has
+  /// set on several nodes fire at the same instant, and their order depends on what was skipped; their draws must not.
+  mutating func restartTrafficRNGIfProbesRun() {
+    if traffic.probes.isEmpty { return }
+    traffic.rng = SeededRNG(seed: plan.seed &+ UInt64(bitPattern: now.nanoseconds), label: "traffic")
+  }
+
   // MARK: Changes
 
   /// Wakes the probes whose paths have an element that has changed. No outcome that depends on the element is kept until

@@ -127,8 +127,9 @@ extension World {
     if !isPoweredOn(listener.host) { return scheduleSYNRetry(id) }
     if let container = listener.container {
       let now = now
+      let isForProbe = traffic.exchange?.probeRequest != nil
       let program = withNodeThenFlushSocketOperations(listener.host) { slot in
-        slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
+        slot.node.mutateEngineAndDeliverEvents(at: now, isForProbe: isForProbe) { engine, out in
           engine.listeningProgram(of: container, on: listener.port, at: now, into: &out)
         }
       }

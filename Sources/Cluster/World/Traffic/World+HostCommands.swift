@@ -167,7 +167,7 @@ extension World {
       if nodeSlots[host].isFrozen { return nodeSlots[host].deferredEvents.append(.news(program, event)) }
       let probeRequest = traffic.exchange?.probeRequest
       mutateNodeAndScheduleEffects(host, cause: cause) { slot, now, _ in
-        slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
+        slot.node.mutateEngineAndDeliverEvents(at: now, isForProbe: probeRequest != nil) { engine, out in
           engine.handleNetworkEvent(event, for: program, causedBy: probeRequest, at: now, into: &out)
         }
       }

@@ -303,9 +303,31 @@ struct TraefikConfigParser {
 
 /// Parses a Traefik router rule, such as ``Host(`a`) && (Path(`/b`) || !Method(`GET`))``.
 enum TraefikRuleParser {
+  /// Splits a rule into quoted strings, operators, words and parentheses. Anything else is dropped.
+  private static func tokenize(_ rule: String) -> [String] {
+    func isWordCharacter(_ character: Character) -> Bool {
+      character.isLetter || character.isNumber || character == "_"
+    }
+    var tokens: [String] = []
+    var rest = rule[...]
+    while let first = rest.first {
+      var token = rest.prefix(while: isWordCharacter)
+      if first == "`" || first == "\"", let end = rest.dropFirst().firstIndex(of: first) {
+        token = rest[...end]
+      } else if rest.hasPrefix("&&") || rest.hasPrefix("||") {
+        token = rest.prefix(2)
+      } else if "!()".contains(first) {
+        token = rest.prefix(1)
+      }
+      if !token.isEmpty { tokens.append(String(token)) }
+      rest = rest.dropFirst(max(1, token.count))
+    }
+    return tokens
+  }
+
   /// Parses a rule. Returns nil if it is malformed or uses a matcher that is not modelled.
   static func parse(_ rule: String, isVersion2: Bool) -> ProxyRoute.RequestMatcher? {
-    var tokens = rule.matches(of: /`[^`]*`|"[^"]*"|&&|\|\||\w+|[!()]/).map { String($0.0) }[...]
+    var tokens = tokenize(rule)[...]
     if tokens.count > 1_000 { return nil }
     func parseOperands(separatedBy separator: String, _ parseOperand: () -> ProxyRoute.RequestMatcher?) -> [ProxyRoute
       .RequestMatcher]?

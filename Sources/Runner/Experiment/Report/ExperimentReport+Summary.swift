@@ -45,7 +45,7 @@ extension ExperimentReport {
   /// inconclusive.
   var openingSentences: [String] {
     var seen: Set<String> = []
-    let worst = noticedCauses.map(userImpactSentence).filter { seen.insert($0).inserted }
+    let worst = noticedCauses.map(userImpactMessage).filter { seen.insert($0).inserted }
     let sentences =
       verdict == .cannotTell ? conclusion.reasons.prefix(Self.openingLimit - min(1, worst.count)) + worst : worst
     return sentences.isEmpty
@@ -53,7 +53,7 @@ extension ExperimentReport {
   }
 
   /// Says what a failure does to users, as in "Losing the node of db takes shop.example.com down until it returns."
-  private func userImpactSentence(for cause: AggregatedFinding) -> String {
+  private func userImpactMessage(for cause: AggregatedFinding) -> String {
     let finding = cause.finding
     let harm = finding.harm
     let prefix = cause.variant.isEmpty ? "" : cause.variant + ": "
@@ -85,7 +85,7 @@ extension ExperimentReport {
     }
     return groups.map { group in
       let worst = group[0]
-      let effect = userImpactSentence(for: worst)
+      let effect = userImpactMessage(for: worst)
       let others = group.dropFirst().map { "\($0.finding.service) (\($0.finding.harm.shortText))" }
       let trial = worst.trial.flatMap { $0.text == worst.finding.remedy ? nil : $0.text }
       let details = [
