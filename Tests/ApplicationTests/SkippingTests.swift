@@ -1,3 +1,4 @@
+import Foundation
 import InProcessBackend
 import SimBase
 import Simulation
@@ -8,6 +9,10 @@ import Testing
 
 /// Runs the same experiments with probes and health checks that sleep, and with ones that never do.
 @Suite struct SkippingTests {
+  /// How many stacks are compared. `SWARMLAB_SEEDS` asks for more.
+  private static let seedCount = ProcessInfo.processInfo.environment["SWARMLAB_SEEDS"].flatMap(UInt64.init) ?? 6
+  /// A seed in which a request that crosses a slow link looks up a name just as an instant request does.
+  private static let slowLinkSeed: UInt64 = 44
   private static let check = "healthcheck: {test: curl -f localhost, interval: 4s, timeout: 2s, retries: 2}"
 
   /// Returns a stack with two entry points, whose requests pass a proxy or a chain of dependencies.
@@ -40,7 +45,7 @@ import Testing
 
   private static let scenarios: [[String]] = [
     ["fault: kill-task s_db.1", "update: force", "fault: power-cut worker2 --for 12s"],
-    ["fault: hang s_api.1 --for 6s", "fault: drain worker1", "fault: cut node-of(s_db.1) --for 9s"],
+    ["fault: hang s_api.1 --for 6s", "fault: drain worker1", "fault: cut worker2 --for 9s"],
     ["fault: slow node-of(s_api.1) 300ms --for 5s", "fault: freeze node-of(s_app.1) --for 8s", "fault: stop worker1"],
   ]
 
@@ -58,7 +63,9 @@ import Testing
     return (results, sent)
   }
 
-  @Test("an experiment's results are the same with and without skipping", arguments: UInt64(1)...6)
+  @Test(
+    "an experiment's results are the same with and without skipping",
+    arguments: Set(1...seedCount).union([slowLinkSeed]).sorted())
   func sameResults(seed: UInt64) throws {
     var rng = SeededRNG(seed: seed, label: "skipping")
     let (stack, files) = Self.makeStack(using: &rng)

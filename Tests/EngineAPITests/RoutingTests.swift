@@ -42,10 +42,10 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       ("GET", "/tasks", "listTasks"), ("GET", "/tasks/t", #"getTask("t")"#), ("GET", "/secrets", "listSecrets"),
       ("DELETE", "/secrets/s", #"removeSecret("s"), EngineAPI.ControlReplyHTTPFormat.noContent"#),
       ("GET", "/configs/c", "getConfig"),
-      ("GET", "/networks", "NetworkAPICall.list"), ("GET", "/networks/", "NetworkCall.list"),
+      ("GET", "/networks", "NetworkAPICall.list"), ("GET", "/networks/", "NetworkAPICall.list"),
       ("GET", "/networks/front?scope=swarm&verbose=1", #"inspect("front", scope: "swarm", isVerbose: true)"#),
       ("DELETE", "/networks/front", #"NetworkAPICall.remove("front")"#),
-      ("POST", "/networks/prune", "NetworkCall.prune"),
+      ("POST", "/networks/prune", "NetworkAPICall.prune"),
       ("GET", "/containers/json?all=1&limit=3", "limit: 3"),
       ("GET", "/containers/a/json", #"inspect("a", withSize: false)"#),
       ("POST", "/containers/a/stop?t=3", #"stop("a", signal: nil, seconds: Optional(3))"#),
@@ -54,7 +54,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       ("POST", "/containers/a/resize?h=24&w=80", #"resize("a", height: 24, width: 80)"#),
       ("HEAD", "/containers/a/archive?path=/etc", #"statPath("a", path: "/etc")"#),
       ("GET", "/containers/a/stats", "isStream: true"), ("GET", "/containers/a/stats?stream=0", "isStream: false"),
-      ("GET", "/exec/e/json", #"ExecAPICall.inspect("e")"#), ("GET", "/images/json", "ImageCall.list"),
+      ("GET", "/exec/e/json", #"ExecAPICall.inspect("e")"#), ("GET", "/images/json", "ImageAPICall.list"),
       (
         "GET", "/v1.51/images/10.0.0.1:5000/team/app:1/json",
         #"ImageAPICall.inspect("10.0.0.1:5000/team/app:1", platform: "")"#

@@ -92,9 +92,10 @@ struct DependencyChecker: Sendable {
   mutating func step(
     _ event: NetworkProgramEvent, context: TemplateRenderingContext, into out: inout Outbox<NetworkProgramAction>
   ) -> [CheckResult] {
-    let results = caller.step(event, at: context.now, into: &out)
+    let results = caller.step(event, in: context.programEnvironment, at: context.now, into: &out)
     var verdicts: [CheckResult] = []
     for index in checks.indices where checks[index].isMet == nil {
+      guard context.programEnvironment.mayAdvanceWork(ofProbeRequest: checks[index].probeRequestID) else { continue }
       for needIndex in checks[index].progress.indices {
         var progress = checks[index].progress[needIndex]
         for result in results where progress.calls.contains(result.call) {

@@ -71,7 +71,7 @@ struct RunningQueueWorker: Sendable {
     into out: inout Outbox<NetworkProgramAction>
   ) {
     if event == .started { startNextCall(in: context, at: now, into: &out) }
-    for outcome in caller.step(event, at: now, into: &out) where outcome.call == call {
+    for outcome in caller.step(event, in: context, at: now, into: &out) where outcome.call == call {
       call = nil
       handleCallResult(outcome.result, in: context, at: now, into: &out)
       startNextCall(in: context, at: now, into: &out)

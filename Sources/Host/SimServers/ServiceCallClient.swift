@@ -22,6 +22,7 @@ struct ServiceCallClient: Sendable {
     var question: [UInt8]
     var reader: ResponseParser
     var deadline: Instant
+    var probeRequestID: Int?
   }
 
   /// A finished call; `result` is nil if it failed.
@@ -80,13 +81,15 @@ struct ServiceCallClient: Sendable {
     guard let name = parts.first, let port = parts.count > 1 ? UInt16(parts[1]) : usualPort else { return nil }
     last += 1
     var began = InFlightServiceCall(
-      host: nil, port: port, addresses: [], question: question, reader: reader, deadline: context.now + call.timeout)
+      host: nil, port: port, addresses: [], question: question, reader: reader, deadline: context.now + call.timeout,
+      probeRequestID: context.programEnvironment.probeRequest?.id)
     if let address = IPv4Address(String(name)) {
       out.post(.dial(.outgoing(last), to: SocketAddress(address, port)))
     } else {
       let question = DNSLookup(String(name), lookupKind)
       // One DNS query serves all calls that are waiting for the same name.
-      if !calls.contains(where: { $0.value.host == question }) { out.post(.resolve(question)) }
+      let isPending = calls.contains { $0.value.host == question && $0.value.probeRequestID == began.probeRequestID }
+      if !isPending { out.post(.resolve(question)) }
       began.host = question
     }
     calls[last] = began
@@ -99,13 +102,17 @@ struct ServiceCallClient: Sendable {
   }
 
   /// Advances the calls in flight with a network or timer event, and returns those that finished, in order.
-  mutating func step(_ event: NetworkProgramEvent, at now: Instant, into out: inout Outbox<NetworkProgramAction>)
+  mutating func step(
+    _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
+    into out: inout Outbox<NetworkProgramAction>
+  )
     -> [CallResult]
   {
     switch event {
     case .resolved(let question, let answer):
       var failed: [CallResult] = []
-      for (number, call) in calls where call.host == question {
+      for (number, call) in calls
+      where call.host == question && context.mayAdvanceWork(ofProbeRequest: call.probeRequestID) {
         if case .addresses(let addresses) = answer { calls[existing: number].addresses = addresses[...] }
         calls[existing: number].host = nil
         if !tryConnectToNextAddress(callID: number, into: &out) {

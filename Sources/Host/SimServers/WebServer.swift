@@ -311,7 +311,7 @@ struct WebServer: Sendable {
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
-    for outcome in caller.step(event, at: now, into: &out) {
+    for outcome in caller.step(event, in: context, at: now, into: &out) {
       guard let socket = callers.removeValue(outcome.call), let exchange = exchanges[socket],
         let connection = connections[socket]
       else { continue }

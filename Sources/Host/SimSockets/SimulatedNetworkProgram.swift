@@ -71,6 +71,10 @@ public struct ProgramEnvironment {
     self.list = list
   }
 
+  /// Returns whether the event being handled may advance work that was begun for the given probe request, or for none.
+  /// An event of a probe's request advances only its own work, so that leaving the request out changes nothing else.
+  public func mayAdvanceWork(ofProbeRequest id: Int?) -> Bool { probeRequest == nil || probeRequest?.id == id }
+
   /// Returns the value of an environment variable, or nil if it is not set.
   public func environmentVariable(_ name: String) -> String? {
     environment.last { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }

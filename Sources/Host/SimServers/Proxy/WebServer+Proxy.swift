@@ -15,6 +15,7 @@ struct ReverseProxyState: Sendable {
     var untried: [(address: SocketAddress, isUnreachable: Bool)] = []
     var reader: HTTPMessageReader
     var isConnected: Bool = false
+    var probeRequestID: Int?
   }
 
   var config: ProxyConfig
@@ -115,7 +116,8 @@ extension WebServer {
       let errors = proxy?.config.upstreams.flatMap(\.servers).filter { $0.host == name }.compactMap(\.unknownNameError)
       if found.isEmpty, let error = errors?.first { reportProxyConfigError(error, into: &out) }
     }
-    for (number, forward) in proxy?.forwards ?? [:] where forward.awaitedNames.contains(name) {
+    for (number, forward) in proxy?.forwards ?? [:]
+    where forward.awaitedNames.contains(name) && context.mayAdvanceWork(ofProbeRequest: forward.probeRequestID) {
       proxy?.forwards[existing: number].awaitedNames.removeAll { $0 == name }
       if forward.awaitedNames.allSatisfy({ $0 == name }) {
         chooseUpstreamServers(for: number, in: context, at: now, into: &out)
@@ -188,7 +190,8 @@ extension WebServer {
       proxy?.lastSocket = number
       proxy?.forwards[number] = ReverseProxyState.ForwardedRequest(
         client: socket, request: passed, route: route, upstream: upstream, awaitedNames: names,
-        reader: HTTPMessageReader(isAnswer: true, answersHead: request.method == "HEAD"))
+        reader: HTTPMessageReader(isAnswer: true, answersHead: request.method == "HEAD"),
+        probeRequestID: templateContext.programEnvironment.probeRequest?.id)
       exchanges[socket] = PendingRequest(
         request: request, route: HTTPServerRoute(nil, "/*", ""), results: [], number: requestCount)
       for name in names { out.post(.resolve(DNSLookup(name))) }
