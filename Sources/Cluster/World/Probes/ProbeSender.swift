@@ -7,11 +7,11 @@ import SimSockets
 /// The probe does not send a request whose outcome it knows. It sleeps through those that are answered, and only prints
 /// those that are lost. It forgets all outcomes when an element of their paths changes.
 struct ProbeSender: Sendable {
-  let address: IPv4Address
   var client: LoadClient
   /// The time of the probe's next event in the world's queue.
   var scheduledWakeTime: Instant?
   private let plan: LoadTestOptions
+  private let address: IPv4Address
   private let began: Instant
   /// How long after its nominal time a request is sent. It puts the request after a fault that is injected at that time,
   /// and gives the requests of different probes a fixed order.
@@ -36,7 +36,12 @@ struct ProbeSender: Sendable {
     return earliest(earliest(send, client.nextTimeout), outcomesExpireAt == .distantFuture ? nil : outcomesExpireAt)
   }
 
-  func nominalTime(ofRequest number: Int) -> Instant { began + plan.interval * Int64(number) }
+  private func nominalTime(ofRequest number: Int) -> Instant { began + plan.interval * Int64(number) }
+
+  /// Begins a request. It times out just before its nominal timeout, so that a sample at that time sees the loss.
+  mutating func beginRequest(_ number: Int, into out: inout Outbox<NetworkProgramAction>) {
+    client.beginRequest(number, to: address, at: nominalTime(ofRequest: number) - offset, into: &out)
+  }
 
   /// Returns the request that is due now, with its outcome if that is known; nil if none is due.
   mutating func takeDueRequest(at now: Instant) -> (number: Int, outcome: ProbeOutcome?)? {

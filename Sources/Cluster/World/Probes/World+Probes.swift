@@ -53,9 +53,7 @@ extension World {
 
   private mutating func sendRequest(_ number: Int, ofProbe id: RequestID) {
     var actions = Outbox<NetworkProgramAction>()
-    traffic.probes.update(id) {
-      $0.client.beginRequest(number, to: $0.address, at: $0.nominalTime(ofRequest: number), into: &actions)
-    }
+    traffic.probes[existing: id].beginRequest(number, into: &actions)
     traffic.sentProbeRequests += 1
     traffic.probeTrace = ProbeRequestTrace(probe: id, number: number)
     traffic.exchange = InstantExchange(
@@ -78,7 +76,7 @@ extension World {
   }
 
   private mutating func scheduleWakeUp(ofProbe id: RequestID) {
-    guard let due = traffic.probes[existing: id].nextDeadline else { return }
+    guard let due = traffic.probes[existing: id].nextDeadline.map({ max($0, now) }) else { return }
     if let scheduled = traffic.probes[existing: id].scheduledWakeTime, scheduled <= due { return }
     traffic.probes[existing: id].scheduledWakeTime = due
     traffic.schedule.append((.probeDue(id), due))
