@@ -68,6 +68,28 @@ import Testing
     #expect(report.kinds.contains("update-failed") && report.verdict == .failed, "\(report.text)")
   }
 
+  @Test("a Traefik that reads the swarm through a socket proxy finds its routes") func socketProxy() throws {
+    let stack = """
+      services:
+        socket:
+          image: tecnativa/docker-socket-proxy
+          volumes: ["/var/run/docker.sock:/var/run/docker.sock"]
+          deploy: {placement: {constraints: [node.role == manager]}}
+        traefik:
+          image: traefik:v3
+          command: ["--providers.swarm.endpoint=tcp://socket:2375", "--entrypoints.web.address=:80"]
+          ports: ["80:80"]
+          deploy: {\(Self.onWorker)}
+        app:
+          image: me/app
+          deploy:
+            labels: ["traefik.http.routers.app.rule=Host(`shop.test`)", traefik.http.services.app.loadbalancer.server.port=80]
+      """
+    let report = try TestExperiment(stack, Self.smallCluster + ["--fault", "kill-task s_app.1", "--for", "40s"]).run()
+    // The new task gets requests only after Traefik's next poll, so the outage ends only if polling works.
+    #expect((5...25).contains(report.outage(of: "shop.test:80") ?? 0), "\(report.text)")
+  }
+
   private static let shop = """
     services:
       app:

@@ -8,7 +8,7 @@ import SimSockets
 import SwarmNode
 import Workloads
 
-/// Runs the availability probes of an experiment, and wakes them when something on their paths changes.
+/// Runs the availability probes of an experiment.
 ///
 /// A probe's request is an instant exchange (see `InstantExchange`). If it ends in the instant in which it was sent,
 /// nothing can have changed on its way, and its outcome holds until one of its `PathElement`s changes. Any other request,
@@ -75,7 +75,7 @@ extension World {
     emitCommandOrConnectionOutput(.wrote(id, .output, Array("\(number) \(reason)\n".utf8)))
   }
 
-  private mutating func scheduleWakeUp(ofProbe id: RequestID) {
+  mutating func scheduleWakeUp(ofProbe id: RequestID) {
     guard let due = traffic.probes[existing: id].nextDeadline.map({ max($0, now) }) else { return }
     if let scheduled = traffic.probes[existing: id].scheduledWakeTime, scheduled <= due { return }
     traffic.probes[existing: id].scheduledWakeTime = due
@@ -87,44 +87,5 @@ extension World {
   mutating func restartTrafficRNGIfProbesRun() {
     if traffic.probes.isEmpty { return }
     traffic.rng = SeededRNG(seed: plan.seed &+ UInt64(bitPattern: now.nanoseconds), label: "traffic")
-  }
-
-  // MARK: Changes
-
-  /// Wakes the probes whose paths have an element that has changed. No outcome that depends on the element is kept until
-  /// `delay` has passed, in which time gossip carries the change to the other nodes.
-  mutating func wakeProbes(using element: PathElement, spreadingFor delay: Duration = .zero) {
-    if traffic.probes.isEmpty { return }
-    traffic.changingUntil[element] = max(now + delay, traffic.changingUntil[element] ?? now)
-    for id in traffic.probes.keys where traffic.probes[existing: id].dependsOn(element) {
-      traffic.probes[existing: id].forgetOutcomes(at: now)
-      scheduleWakeUp(ofProbe: id)
-    }
-  }
-
-  /// Collects the changes of a node's engine, and wakes the probes that they affect.
-  mutating func wakeProbes(afterChangesAt host: HostID) {
-    let changes = nodeSlots[host].node.mutateEngineWithoutEvents { $0.drainChanges() }
-    if traffic.probes.isEmpty { return }
-    wakeProbes(using: .node(host))
-    for change in changes {
-      switch change {
-      case .container(let id): wakeProbes(using: .container(id))
-      case .routingMesh: wakeProbes(using: .cluster)
-      }
-    }
-  }
-
-  /// Wakes the sleeping health checks of a node, before something outside its engine affects its containers.
-  mutating func wakeHealthChecks(of host: HostID) {
-    guard self[host].engine.hasSleepingHealthChecks else { return }
-    changeEngine(of: host) { engine, now, _ in engine.wakeHealthChecks(at: now) }
-  }
-
-  /// Brings the events, logs and health results of a node's sleeping health checks up to date.
-  mutating func replaySkippedHealthChecks(of host: HostID) {
-    guard self[host].engine.hasSleepingHealthChecks else { return }
-    let now = now
-    nodeSlots[host].node.mutateEngineWithoutEvents { $0.replaySkippedHealthChecks(upTo: now) }
   }
 }
