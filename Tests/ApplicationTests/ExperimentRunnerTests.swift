@@ -59,4 +59,21 @@ import World
     let shared = ParallelSeedRunner.runSeededPlans([SeededPlan(plan, seed: 1), SeededPlan(plan, seed: 1)], jobs: 4)
     #expect(shared.map(reportText) == Array(repeating: reportText(of: separate), count: 2))
   }
+
+  @Test("copies of a simulation on several threads can continue a docker command that runs in a container")
+  func sharedCommand() throws {
+    let stack = """
+      services:
+        web: {image: nginx, ports: ["80:80"]}
+        watcher:
+          image: docker:cli
+          command: docker events
+          volumes: ["/var/run/docker.sock:/var/run/docker.sock"]
+          deploy: {mode: global}
+      """
+    let plan = try TestExperiment(stack, ["--for", "15s"] + Self.faults.flatMap { ["--fault", $0] }).plan
+    let results = [1, 4].map { ParallelSeedRunner.runSeededPlans([SeededPlan(plan, seed: 1)], jobs: $0)[0] }
+    #expect(results[0].compactMap(\.inconclusiveReason) == [])
+    #expect(results[0].map { $0.archived() } == results[1].map { $0.archived() })
+  }
 }

@@ -44,6 +44,16 @@ struct NetworkViewTests {
     #expect(plain.addresses(of: "web")?.count == 3)
   }
 
+  @Test("the records of a network that is no longer used are dropped after five minutes") func expiry() {
+    var table = table()
+    for number in UInt8(1)...3 {
+      table.apply(.left(container(number), nil), of: HostID(Int(number) - 1), at: .zero + .seconds(10))
+    }
+    #expect(table.resolvesOrRecentlyResolved(to: IPv4Address(10, 0, 1, 2), forName: "web"))
+    table.apply(.left(container(9), nil), of: HostID(0), at: .zero + .minutes(6))
+    #expect(!table.resolvesOrRecentlyResolved(to: IPv4Address(10, 0, 1, 2), forName: "web"))
+  }
+
   @Test("gossip reaches other nodes within 200 ms, and the local node immediately") func delay() {
     #expect(view(table(), from: 2, at: 3).addresses(of: "web.3.x") != nil)
     #expect(view(table(), from: 0, at: 3).addresses(of: "web.3.x") == nil)

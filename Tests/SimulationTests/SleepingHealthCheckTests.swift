@@ -1,5 +1,6 @@
 import Engine
 import EngineTypes
+import Shell
 import SimBase
 import SimKernel
 import Simulation
@@ -9,19 +10,25 @@ import World
 
 /// Compares a lab whose health checks sleep with one that runs them all.
 @Suite struct SleepingHealthCheckTests {
-  /// A swarm of one node, with a service `web` whose one task has a health check every two seconds.
+  /// A swarm whose manager runs the one task of a service `web`. The task has a health check every two seconds.
   private struct Lab {
     static let node = HostID(0)
     var simulation: Simulation
 
-    init(image: String, check: String, sleeps: Bool) throws {
+    init(image: String, check: String, sleeps: Bool, mounts: JSON = []) throws {
       var engine = EngineConfig()
       engine.skipsDecidedWork = sleeps
-      simulation = try Simulation.makeSwarm(managers: 1, workers: 0, seed: 5, engine: engine)
-      let health: JSON = ["Test": ["CMD-SHELL", .string(check)], "Interval": 2_000_000_000, "Retries": 2]
+      simulation = try Simulation.makeSwarm(managers: 1, workers: 1, seed: 5, engine: engine)
+      let health: JSON = [
+        "Test": ["CMD-SHELL", .string(check)], "Interval": 2_000_000_000, "Retries": 2, "StartPeriod": 20_000_000_000,
+      ]
       let spec: JSON = [
         "Name": "web", "EndpointSpec": ["Ports": [["TargetPort": 80, "PublishedPort": 8080]]],
-        "TaskTemplate": ["ContainerSpec": ["Image": .string(image), "HealthCheck": health]],
+        "TaskTemplate": [
+          "ContainerSpec": [
+            "Image": .string(image), "HealthCheck": health, "Env": ["POSTGRES_PASSWORD=x"], "Mounts": mounts,
+          ], "Placement": ["Constraints": ["node.role==manager"]],
+        ],
       ]
       _ = try simulation.sendJSONRequest("POST", "/services/create", spec, at: Self.node)
       simulation.advance(by: .seconds(30))
@@ -74,7 +81,7 @@ import World
     ])
   func sameResults(image: String, check: String, canSleep: Bool) throws {
     var labs = try [true, false].map { try Lab(image: image, check: check, sleeps: $0) }
-    if image != "postgres:16" { #expect(labs[0].isAsleep == canSleep) }
+    #expect(labs[0].isAsleep == canSleep)
     var rng = SeededRNG(seed: 1, label: check)
     let steps = [
       "curl", "read", "unhealthy web.1 --for 1s", "hang web.1 --for 3s", "freeze manager1 --for 5s", "remove",
@@ -86,8 +93,8 @@ import World
         switch step {
         case "curl": _ = labs[index].simulation.runCommand(["curl", "-m1", "192.168.99.100:8080"], at: .outside)
         case "read": _ = try labs[index].everythingShown()
-        case "remove": try? labs[index].exec("rm -f \(Self.page)")
-        default: _ = try? labs[index].simulation.injectFault(step.split(separator: " ").map(String.init))
+        case "remove": try labs[index].exec("rm -f \(Self.page)")
+        default: try labs[index].simulation.injectFault(step.split(separator: " ").map(String.init))
         }
         labs[index].simulation.advance(by: pause + .seconds(5))
       }
@@ -106,6 +113,31 @@ import World
     #expect(
       PersistedWorld.captureAndEncode(of: &asleep.simulation.world).1
         == PersistedWorld.captureAndEncode(of: &awake.simulation.world).1)
+  }
+
+  @Test("a check wakes when an NFS client writes to the node's exported folder") func exportedFolder() throws {
+    let bind: JSON = [["Type": "bind", "Source": "/tmp", "Target": "/data"]]
+    var lab = try Lab(image: "nginx:alpine", check: "test ! -f /data/broken", sleeps: true, mounts: bind)
+    var files = lab.simulation.world.files(of: Lab.node)
+    files.startRecordingWrites()
+    try files.write("/etc/exports", contents: Array("/tmp *(rw)\n".utf8), at: lab.simulation.now)
+    lab.simulation.acceptInput(.files(Lab.node, files.takeRecordedWrites()))
+    lab.simulation.advance(by: .seconds(10))
+    #expect(lab.isAsleep)
+    let checked = try #require(lab.containers.last)
+    let options: JSON = ["type": "nfs", "o": "addr=192.168.99.100", "device": ":/tmp"]
+    let share: JSON = [
+      "Type": "volume", "Source": "share", "Target": "/share", "VolumeOptions": ["DriverConfig": ["Options": options]],
+    ]
+    // The writer runs on another node, so that nothing but the share tells the first node of the change.
+    let writer: JSON = [
+      "Image": "alpine", "Command": ["sh", "-c", "touch /share/broken; sleep 1000"], "Mounts": [share],
+    ]
+    let task: JSON = ["ContainerSpec": writer, "Placement": ["Constraints": ["node.role==worker"]]]
+    _ = try lab.simulation.sendJSONRequest(
+      "POST", "/services/create", ["Name": "writer", "TaskTemplate": task], at: Lab.node)
+    lab.simulation.advance(by: .seconds(20))
+    #expect(try lab.get("/containers/\(checked)/json").includes("\"Status\":\"unhealthy\""))
   }
 
   @Test("a client that follows the events sees each run when it happens") func follower() throws {

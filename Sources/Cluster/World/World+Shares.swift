@@ -119,13 +119,13 @@ extension World {
     switch mount.server {
     case .outside: outsideFiles.replaceSubtree(with: tree, atPath: mount.path, at: now)
     case .node(let host):
-      replaySkippedHealthChecks(of: host)
+      wakeHealthChecks(of: host)
       nodeSlots[host].node.mutateEngineWithoutEvents {
         $0.machineFiles.replaceSubtree(with: tree, atPath: mount.path, at: now)
       }
       syncNodeAndContainerFiles(afterEventAt: host)
     case .container(let host, let id):
-      replaySkippedHealthChecks(of: host)
+      wakeHealthChecks(of: host)
       nodeSlots[host].node.mutateEngineWithoutEvents {
         try? $0.modifyContainerFiles(of: .id(id), at: now) {
           $0.replaceSubtree(with: tree, atPath: mount.path, at: now)

@@ -526,7 +526,7 @@ public struct World: Sendable {
     return result
   }
 
-  private mutating func scheduleWakeUp(of host: HostID, cause: UInt64) {
+  mutating func scheduleWakeUp(of host: HostID, cause: UInt64) {
     // Field by field: a copy of the whole node would cost more than all the rest of an event.
     guard
       let next = earliest(nodeSlots[host].node.findNextDeadline(), nodeSlots[host].service.nextDeadline)

@@ -90,6 +90,7 @@ public struct EndpointTable: Sendable {
       }
       return records
     case .left(let container, let network):
+      dropExpiredEntries(at: now)
       return markLeft(findEntries(of: owner, container: container, on: network.map { [$0] } ?? entries.keys), at: now)
     }
   }
@@ -115,15 +116,22 @@ public struct EndpointTable: Sendable {
     return positions
   }
 
-  /// Marks entries as having left, and returns their records. Drops the entries of their networks that left long ago.
+  /// Marks entries as having left, and returns their records.
   private mutating func markLeft(_ positions: [EntryPosition], at now: Instant) -> [EndpointRecord] {
-    let records = positions.map { entries[existing: $0.network][$0.index].record }
-    for (network, index) in positions { entries[existing: network][index].left = now }
-    for (network, _) in positions {
-      entries[existing: network].removeAll { $0.left.map { now - $0 > EndpointTable.retention } ?? false }
+    for (network, index) in positions {
+      entries[existing: network][index].left = now
       recordChange(of: network, at: now)
     }
-    return records
+    return positions.map { entries[existing: $0.network][$0.index].record }
+  }
+
+  /// Drops the entries that left longer ago than `retention`, and the networks that then have none.
+  private mutating func dropExpiredEntries(at now: Instant) {
+    func hasExpired(_ entry: Entry) -> Bool { entry.left.map { now - $0 > EndpointTable.retention } ?? false }
+    for (network, list) in entries where list.contains(where: hasExpired) {
+      let kept = list.filter { !hasExpired($0) }
+      entries[network] = kept.isEmpty ? nil : kept
+    }
   }
 
   private mutating func recordChange(of network: EngineNetworkID, at now: Instant) {

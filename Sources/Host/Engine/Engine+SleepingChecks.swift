@@ -18,7 +18,7 @@ struct RecordedHealthCheck: Sendable {
 /// timer. Its skipped runs are replayed, with their events, log lines and results, before anything reads or changes the
 /// engine. A check stays awake while a client follows the events or the container's output.
 extension Engine {
-  /// The most intervals that a check sleeps for. It bounds the work of one replay.
+  /// The maximum number of intervals for which a check sleeps. It limits the work of one replay.
   private static let longestSleepInIntervals: Int64 = 100
 
   public var hasSleepingHealthChecks: Bool { memory.sleepingChecks.nextDeadline != nil }
@@ -97,8 +97,8 @@ extension Engine {
   mutating func endRecordingHealthCheck(
     of containerNumber: ContainerNumber, hasPassed: Bool, output: String, at now: Instant
   ) {
-    // A check that took time has waited for something outside its container. An output with the current year holds a
-    // date, from a `Date` header or from wget's progress report.
+    // Two kinds of passing run are not kept. One that took time has waited for something outside its container. One whose
+    // output contains the current year has probably printed a date, such as a `Date` header, which would change.
     let year = VirtualTimeEpoch.fixed.date(at: now).calendar.year
     if hasPassed, runsReadOnlyHealthCheck(at: now), !output.includes(String(year)) {
       memory.running[existing: containerNumber].recordedCheck?.output = output

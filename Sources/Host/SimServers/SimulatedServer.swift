@@ -35,7 +35,7 @@ public struct SimulatedServer: SimulatedNetworkProgram {
     web?.nextDeadline ?? redis?.nextDeadline ?? rows?.nextDeadline ?? worker?.nextDeadline
   }
 
-  public var answerRevision: Int? { web?.answerRevision ?? messageCount }
+  public var answerRevision: Int { web?.answerRevision ?? messageCount }
 
   /// Returns descriptions of the configured features that are not modelled.
   public func unmodelledFeatures(in context: ProgramEnvironment) -> [String] {

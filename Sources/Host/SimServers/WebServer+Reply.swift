@@ -33,7 +33,7 @@ extension WebServer {
     _ reply: HTTPResponseTemplate, templateContext: TemplateRenderingContext, on socket: SocketID,
     into out: inout Outbox<NetworkProgramAction>
   ) {
-    // A probe reads only the status, which is no template.
+    // A probe reads only the status, which does not vary between requests.
     if templateContext.programEnvironment.probeRequest == nil,
       reply.body.variesBetweenRequests || reply.headers.contains(where: { $0.value.variesBetweenRequests })
     {

@@ -8,7 +8,7 @@ extension WebServer {
   /// and any other server as usual. If it fails, they respond with 502 and 500 respectively.
   ///
   /// Returns false, and does nothing, if this server does not stand in for a service.
-  mutating func tryRespondAsServiceStub(
+  mutating func tryRespondAsStandIn(
     _ context: TemplateRenderingContext, on socket: SocketID, into out: inout Outbox<NetworkProgramAction>
   ) -> Bool {
     guard let standIn = site.standIn, let request = context.request else { return false }

@@ -170,7 +170,7 @@ struct WebServer: Sendable {
       programEnvironment: context, now: now, request: request, remote: connections[existing: socket].remote,
       number: requestCount)
     if proxy != nil { return routeProxyRequest(templateContext, on: socket, into: &out) }
-    if tryRespondAsServiceStub(templateContext, on: socket, into: &out) { return }
+    if tryRespondAsStandIn(templateContext, on: socket, into: &out) { return }
     routeRequest(templateContext, on: socket, into: &out)
   }
 

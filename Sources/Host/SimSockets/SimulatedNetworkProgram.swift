@@ -12,8 +12,8 @@ public protocol SimulatedNetworkProgram: Sendable {
   /// The port that the program listens on; nil for a command that does not listen. It is also nil for a container's
   /// server, because the engine keeps track of those ports.
   var openPort: ListeningPort? { get }
-  /// A counter that increases whenever the program may answer a repeated request differently; nil if it always may.
-  var answerRevision: Int? { get }
+  /// A counter that increases whenever a container's server may answer a repeated request differently.
+  var answerRevision: Int { get }
   /// Advances the program's state machine by one event, and posts the resulting actions to `out`.
   mutating func step(
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
@@ -23,8 +23,8 @@ public protocol SimulatedNetworkProgram: Sendable {
 extension SimulatedNetworkProgram {
   /// By default, a program listens on no port.
   public var openPort: ListeningPort? { nil }
-  /// By default, any event may change a program's answers.
-  public var answerRevision: Int? { nil }
+  /// Commands keep no counter, because the engine counts each of their steps as a change of their container.
+  public var answerRevision: Int { 0 }
 }
 
 /// A port and protocol on which a program listens.

@@ -1,6 +1,4 @@
-import Engine
 import Experiment
-import GuestCLI
 import NIOConcurrencyHelpers
 import Personas
 import Simulation
@@ -10,13 +8,8 @@ import Simulation
 final class FormedSwarm: Sendable {
   private let source: SeededPlan
   private let snapshot: NIOLockedValueBox<Result<Simulation, SwarmSetupError>?> = NIOLockedValueBox(nil)
-  private let hasStartedCLI: NIOLockedValueBox<Bool> = NIOLockedValueBox(false)
 
   init(for source: SeededPlan) { self.source = source }
-
-  /// Whether copies of this swarm may run on several threads at once. They may not once a container has run a `docker`
-  /// command, because all copies of a simulation share that command's thread (ADR 25).
-  var allowsConcurrentCopies: Bool { !hasStartedCLI.withLockedValue { $0 } }
 
   /// Returns whether a plan would form the same swarm from the same seed.
   func suits(_ plan: ExperimentPlan) -> Bool {
@@ -35,13 +28,8 @@ final class FormedSwarm: Sendable {
   }
 
   private func form() -> Result<Simulation, SwarmSetupError> {
-    let commands = ContainerCommandProvider { [hasStartedCLI] command, hasTerminal in
-      let program = ContainerCommandProvider.docker.program(command, hasTerminal)
-      if program != nil { hasStartedCLI.withLockedValue { $0 = true } }
-      return program
-    }
     do {
-      return .success(try InProcessBackend(source.plan, seed: source.seed, commands: commands).simulation)
+      return .success(try InProcessBackend(source.plan, seed: source.seed).simulation)
     } catch { return .failure(error) }
   }
 }

@@ -2,7 +2,7 @@ import Engine
 import EngineTypes
 import Experiment
 import Explain
-import GuestCLI
+
 import SimBase
 import SimKernel
 import Simulation
@@ -14,12 +14,12 @@ extension InProcessBackend: ExperimentBackend {
   /// Creates the simulated swarm for an experiment. The simulator's invariants are not checked, because an experiment
   /// tests the user's stack rather than the simulator.
   package convenience init(
-    _ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil, commands: ContainerCommandProvider = .docker,
+    _ plan: ExperimentPlan, seed: UInt64, recorder: TraceRecorder? = nil,
     skipsDecidedWork: Bool = true
   ) throws(SwarmSetupError) {
     try self.init(
       plan.cluster.machines, managers: plan.cluster.managers, seed: seed, catalog: plan.images.catalog,
-      recorder: recorder, commands: commands, skipsDecidedWork: skipsDecidedWork)
+      recorder: recorder, skipsDecidedWork: skipsDecidedWork)
   }
 
   package var faultContext: any FaultInjectableCluster { simulation.world }

@@ -48,11 +48,11 @@ package final class InProcessBackend: ClusterBackend {
   package init(
     _ nodes: [WorldConfiguration.NodeConfiguration], managers: Int, seed: UInt64, catalog: ImagePersonaCatalog,
     checker: InvariantChecker? = nil,
-    recorder: TraceRecorder? = nil, commands: ContainerCommandProvider = .docker, skipsDecidedWork: Bool = true
+    recorder: TraceRecorder? = nil, skipsDecidedWork: Bool = true
   ) throws(SwarmSetupError) {
     var plan = WorldConfiguration(seed: seed, nodes: nodes)
     plan.engine = catalog.engine
-    plan.engine.commands = commands
+    plan.engine.commands = .docker
     plan.engine.skipsDecidedWork = skipsDecidedWork
     simulation = Simulation(plan, checker: checker)
     firstNodeNames = nodes.map(\.name)

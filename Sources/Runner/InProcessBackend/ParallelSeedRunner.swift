@@ -31,9 +31,9 @@ package enum ParallelSeedRunner {
     let unclaimed = NIOLockedValueBox(queues[...])
     func runRemainingScenarios() {
       while let queue = unclaimed.withLockedValue({ $0.popFirst() }) {
-        queue.runScenarios(asOwner: true, afterScenario: progress)
+        queue.runScenarios(afterScenario: progress)
       }
-      for queue in queues { queue.runScenarios(asOwner: false, afterScenario: progress) }
+      for queue in queues { queue.runScenarios(afterScenario: progress) }
     }
     let runCount = plans.reduce(0) { $0 + $1.plan.scenarios.count }
     let helpers = (1..<max(1, min(jobs ?? CurrentProcess.coreCount, runCount))).map { _ in

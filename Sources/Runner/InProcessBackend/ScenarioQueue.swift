@@ -9,7 +9,6 @@ final class ScenarioQueue: Sendable {
   private struct Deployment {
     let simulation: Simulation
     let steady: SteadyState
-    let allowsConcurrentCopies: Bool
   }
 
   private struct State {
@@ -34,10 +33,9 @@ final class ScenarioQueue: Sendable {
   /// A result for each scenario. The results are complete once every thread has returned from `runScenarios`.
   var results: [ScenarioResult] { state.withLockedValue { $0.results } }
 
-  /// Runs scenarios until none is left to claim. Exactly one thread must call this as the owner. Other threads may help
-  /// it, if the simulation allows that.
-  func runScenarios(asOwner isOwner: Bool, afterScenario: () -> Void) {
-    while let (index, steady, backend) = claimScenario(asOwner: isOwner) {
+  /// Runs scenarios until none is left to claim. Several threads may call this at once.
+  func runScenarios(afterScenario: () -> Void) {
+    while let (index, steady, backend) = claimScenario() {
       let result = plan.runScenario(plan.scenarios[index], from: steady, seed: seed, on: backend)
       state.withLockedValue { $0.results[index] = result }
       afterScenario()
@@ -45,10 +43,10 @@ final class ScenarioQueue: Sendable {
   }
 
   /// Claims the next scenario. The first caller deploys the stacks, while the others wait.
-  private func claimScenario(asOwner isOwner: Bool) -> (index: Int, steady: SteadyState, backend: InProcessBackend)? {
+  private func claimScenario() -> (index: Int, steady: SteadyState, backend: InProcessBackend)? {
     state.withLockedValue { state in
       if state.swarm != nil { deployStacks(&state) }
-      guard let deployment = state.deployment, isOwner || deployment.allowsConcurrentCopies,
+      guard let deployment = state.deployment,
         state.nextIndex < plan.scenarios.count
       else { return nil }
       let index = state.nextIndex
@@ -65,7 +63,7 @@ final class ScenarioQueue: Sendable {
       let backend = try swarm.makeBackend()
       let steady = try SteadyState(of: plan, on: backend, seed: seed)
       state.deployment = Deployment(
-        simulation: backend.simulation, steady: steady, allowsConcurrentCopies: swarm.allowsConcurrentCopies)
+        simulation: backend.simulation, steady: steady)
     } catch let error as ExperimentError {
       result = ScenarioResult(seed: seed, undecided: error.reason)
     } catch {

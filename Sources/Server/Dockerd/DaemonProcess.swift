@@ -11,7 +11,7 @@ import Synchronization
   import Glibc
 #endif
 
-/// The `dockerd` process. Its node runs in the `DaemonSimulationServer` as long as this process stays connected to it,
+/// The `dockerd` process. Its node runs in the `SharedSimulationServer` as long as this process stays connected to it,
 /// so SIGKILL kills the node too. Other signals are forwarded, and the connection streams the daemon's log.
 public enum DaemonProcess {
   private static let wantsStop = Atomic(false)

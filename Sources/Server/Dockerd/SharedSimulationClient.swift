@@ -12,7 +12,7 @@ import SimBase
   import Glibc
 #endif
 
-/// A daemon's connection to the `DaemonSimulationServer` process, which the first daemon starts.
+/// A daemon's connection to the `SharedSimulationServer` process, which the first daemon starts.
 ///
 /// Daemons find the server through a folder in `TMPDIR` that is named after their user, build and Linux namespaces. The
 /// namespaces must match, because the server binds ports, opens files and starts processes on the daemons' behalf.

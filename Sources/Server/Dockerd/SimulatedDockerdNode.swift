@@ -17,7 +17,7 @@ import World
   import Glibc
 #endif
 
-/// One daemon's node in a `DaemonSimulationServer`, with its real resources: sockets, data root, manager port and the
+/// One daemon's node in a `SharedSimulationServer`, with its real resources: sockets, data root, manager port and the
 /// stand-in processes for its containers.
 final class SimulatedDockerdNode {
   let host: HostID

@@ -14,7 +14,7 @@ public struct RaftConfig: Sendable {
   public var electionTicks = 10
   /// Ticks between a leader's heartbeats.
   public var heartbeatTicks = 1
-  /// The size limit, in bytes, for the entries in one append message, and for the committed entries in one `RaftReady`.
+  /// The size limit, in bytes, for the entries in one append message, and for the committed entries in one `RaftReadyBatch`.
   /// A larger entry is sent in a message of its own.
   public var maxBytesPerMessage = 65_535
   /// The maximum number of unacknowledged append messages to one follower.

@@ -22,7 +22,7 @@ public enum RaftInput<Payload: Sendable>: Sendable {
 
 /// The immediate result of passing an input to `RaftNode.step`, such as whether a proposal was appended or dropped.
 public enum RaftInputResult: Hashable, Sendable {
-  /// The input was accepted; its effects arrive in a `RaftReady`.
+  /// The input was accepted; its effects arrive in a `RaftReadyBatch`.
   case accepted
   /// The proposal was appended to the leader's log with this index and term. It has succeeded once an entry with the
   /// same index and term is applied.

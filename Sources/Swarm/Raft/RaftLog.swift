@@ -29,7 +29,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   private(set) var committed: UInt64
   /// The highest log index that has been applied to the state machine.
   private(set) var applied: UInt64
-  /// The index of the first entry that has not been returned in a `RaftReady` for persisting.
+  /// The index of the first entry that has not been returned in a `RaftReadyBatch` for persisting.
   private(set) var firstUnsaved: UInt64
 
   private static var chunkSize: Int { 256 }
@@ -176,7 +176,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
     applied = index
   }
 
-  /// Records that all entries have been returned in a `RaftReady` to be persisted.
+  /// Records that all entries have been returned in a `RaftReadyBatch` to be persisted.
   mutating func markEntriesSentToStorage() { firstUnsaved = lastIndex + 1 }
 
   /// Replaces the whole log by the leader's snapshot, which is then to be persisted and applied.

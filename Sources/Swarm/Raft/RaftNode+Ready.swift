@@ -1,6 +1,6 @@
 import SimBase
 
-/// The `RaftReady` and `advance` cycle, including applying membership changes and snapshots.
+/// The `RaftReadyBatch` and `advance` cycle, including applying membership changes and snapshots.
 ///
 /// Source: etcd-io/raft `rawnode.go` (`Ready`, `acceptReady`, `Advance`), `confchange/confchange.go` (`Simple`);
 /// moby/swarmkit `manager/state/raft/raft.go` (`Run`, `processConfChange`).
@@ -59,7 +59,7 @@ extension RaftNode {
     log.entries(from: log.firstUnsaved, through: log.lastIndex, maxBytes: .max) ?? []
   }
 
-  /// Reports that the caller has persisted, sent and applied everything in the last `RaftReady`.
+  /// Reports that the caller has persisted, sent and applied everything in the last `RaftReadyBatch`.
   public mutating func advance(rng: inout SeededRNG) {
     guard let done = outstanding else { preconditionFailure("nothing is outstanding to advance over") }
     outstanding = nil
@@ -83,7 +83,7 @@ extension RaftNode {
 
   /// Starts an election immediately if this member is the cluster's only member when it starts or restarts.
   ///
-  /// As in swarmkit, this is checked only once, as soon as the member list is not empty after a `RaftReady`. If a
+  /// As in swarmkit, this is checked only once, as soon as the member list is not empty after a `RaftReadyBatch`. If a
   /// membership change is still unapplied then, the member waits for its election timeout instead.
   private mutating func startElectionIfOnlyMember(rng: inout SeededRNG) {
     if !campaignsIfAlone || membership.members.isEmpty { return }

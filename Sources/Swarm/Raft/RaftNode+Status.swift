@@ -14,7 +14,7 @@ extension RaftNode {
   /// Whether this member is the leader and may make proposals.
   ///
   /// A new leader must first apply all entries that were in its log when it was elected. The value becomes true when
-  /// the caller calls `advance` after applying them. It becomes false when a `RaftReady` reports the loss of
+  /// the caller calls `advance` after applying them. It becomes false when a `RaftReadyBatch` reports the loss of
   /// leadership. It is also false during a leadership transfer, and after this member has been removed.
   ///
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`signalledLeadership`, `caughtUp`).

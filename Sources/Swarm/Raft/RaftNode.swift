@@ -2,8 +2,8 @@ import SimBase
 
 /// One member of a Raft cluster, which agrees with the other members on a replicated log.
 ///
-/// It does no I/O. Its caller feeds it inputs and, while `hasReady` is true, takes a `RaftReady`, processes its fields
-/// in order, and calls `advance`. At most one `RaftReady` is outstanding; messages may arrive meanwhile.
+/// It does no I/O. Its caller feeds it inputs and, while `hasReady` is true, takes a `RaftReadyBatch`, processes its fields
+/// in order, and calls `advance`. At most one `RaftReadyBatch` is outstanding; messages may arrive meanwhile.
 ///
 /// **Roles.** A *follower* only responds to messages. If it has not heard from a leader for its election timeout (10 to
 /// 19 ticks, drawn anew at every change of role or term), it becomes a *candidate* in the next term. A candidate that
@@ -58,7 +58,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   /// Whether this member starts an election immediately once it finds that it is the cluster's only member.
   var campaignsIfAlone = false
 
-  // What the next `RaftReady` is made of.
+  // What the next `RaftReadyBatch` is made of.
   var messages: [RaftMessage<Payload>] = []
   /// Votes and acknowledgements for other members, which may be sent only after the state is persisted.
   var messagesAfterPersist: [RaftMessage<Payload>] = []
@@ -82,7 +82,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     let index: UInt64?
   }
 
-  /// The parts of a `RaftReady` that the node keeps while the caller processes it. The node needs them when the caller
+  /// The parts of a `RaftReadyBatch` that the node keeps while the caller processes it. The node needs them when the caller
   /// calls `advance`.
   struct BatchAwaitingAdvance: Sendable {
     let ownPromises: [SelfAcknowledgement]
@@ -161,7 +161,7 @@ public struct RaftNode<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Processes an input. Its effects appear in the next `RaftReady`.
+  /// Processes an input. Its effects appear in the next `RaftReadyBatch`.
   ///
   /// The RNG is used only for election timeouts.
   @discardableResult

@@ -87,7 +87,7 @@ public struct RaftPersistedState<Payload: Sendable>: Sendable {
     }
   }
 
-  /// Applies the write-ahead log records of a `RaftReady` to this state.
+  /// Applies the write-ahead log records of a `RaftReadyBatch` to this state.
   public mutating func applyWALRecords(_ records: [RaftWALRecord<Payload>]) {
     for record in records {
       let isKnown = tryApplyRecord(record)

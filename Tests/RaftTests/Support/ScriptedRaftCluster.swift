@@ -229,7 +229,7 @@ struct ScriptedRaftCluster {
     "hard state term=\(state.term) vote=\(name(state.vote)) commit=\(state.commit)"
   }
 
-  /// Processes one `RaftReady`, printing it.
+  /// Processes one `RaftReadyBatch`, printing it.
   private mutating func process(_ id: RaftID) {
     guard let ready = members[existing: id].taken ?? members.update(id, { $0.node?.takeReady() }) ?? nil else {
       lines.append("\(name(id)) has nothing to do")

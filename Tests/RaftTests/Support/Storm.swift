@@ -265,7 +265,7 @@ struct Storm {
 
   // MARK: The driver
 
-  /// Takes the next `RaftReady`, if there is one, and begins to save it.
+  /// Takes the next `RaftReadyBatch`, if there is one, and begins to save it.
   private mutating func proceed(_ place: Int) {
     while invariants.breach == nil, seats[place].saving == nil, let ready = seats[place].node?.takeReady() {
       for entry in ready.entries {
@@ -295,7 +295,7 @@ struct Storm {
     proceed(place)
   }
 
-  /// Sends the messages and applies the entries of a `RaftReady` that has been saved.
+  /// Sends the messages and applies the entries of a `RaftReadyBatch` that has been saved.
   private mutating func carryOut(_ place: Int, _ ready: RaftReadyBatch<Op>) {
     for message in ready.messages {
       if case .voteReply(true) = message.kind { invariants.voted(message.from, for: message.to, term: message.term) }

@@ -50,7 +50,7 @@ public struct DockerInfoResponse: Sendable, Equatable {
   /// The engine's swarm membership.
   public var swarm = DockerInfoSwarmSection()
 
-  /// Creates an `EngineInfo` with default values.
+  /// Creates an `DockerInfoResponse` with default values.
   public init() {}
 }
 

@@ -32,7 +32,9 @@ extension World {
   /// Wakes the sleeping health checks of a node, before something outside its engine affects its containers.
   mutating func wakeHealthChecks(of host: HostID) {
     guard self[host].engine.hasSleepingHealthChecks else { return }
-    changeEngine(of: host) { engine, now, _ in engine.wakeHealthChecks(at: now) }
+    let now = now
+    nodeSlots[host].node.mutateEngineWithoutEvents { $0.wakeHealthChecks(at: now) }
+    scheduleWakeUp(of: host, cause: 0)
   }
 
   /// Brings the events, logs and health results of a node's sleeping health checks up to date.

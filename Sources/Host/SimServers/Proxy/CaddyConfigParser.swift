@@ -31,7 +31,7 @@ struct CaddyConfigParser {
   static func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool) -> ProxyConfig {
     var context = context
     context.arguments = context.commandLineArguments(ofProgram: "caddy")
-    // `RecognizedServerCommand` handles `caddy file-server`.
+    // `KnownServerCommandLine` handles `caddy file-server`.
     if context.arguments.contains("file-server") { return ProxyConfig(.caddy) }
     if let command = context.arguments.first, command.first?.isLetter == true,
       !["run", "start", "reverse-proxy"].contains(command)

@@ -167,7 +167,7 @@ extension WebServer {
         templateContext: templateContext, on: socket,
         into: &out)
     case .notModelled(let what):
-      if tryRespondAsServiceStub(templateContext, on: socket, into: &out) { return }
+      if tryRespondAsStandIn(templateContext, on: socket, into: &out) { return }
       sendProxyResponse(
         status: 501, text: "swarmlab: not modelled: \(what)\n", headers: [], templateContext: templateContext,
         on: socket, into: &out)

@@ -67,8 +67,9 @@ extension ExperimentPlan {
   func portMeasurements(in run: ScenarioResult, dependingOn service: String)
     -> [(probe: AvailabilityProbe, port: ScenarioResult.AvailabilityMeasurement)]
   {
-    let dependent = probes.filter { requiredServices(of: $0).contains(service) }
-    let byName = Dictionary(dependent.map { ($0.name, $0) }) { first, _ in first }
-    return run.ports.compactMap { port in byName[port.name].map { ($0, port) } }
+    run.ports.compactMap { port in
+      guard let probe = probesByName[port.name], requiredServices(of: probe).contains(service) else { return nil }
+      return (probe, port)
+    }
   }
 }

@@ -3,7 +3,7 @@ import OSSupport
 /// Atomically creates a lab from a recorded run, for `fork`, `up --from` and `experiment --open`.
 ///
 /// The marker file `copied` is written first, and the marker file `formed` last. An unlocked folder that has `copied`
-/// but not `formed` was therefore left by an interrupted copy. The next process that takes the global `LabFolders` lock
+/// but not `formed` was therefore left by an interrupted copy. The next process that takes the global `LabFolderLocator` lock
 /// removes that folder.
 extension LabFolder {
   /// The expected content of the marker file `copied`. A half-copied lab folder is removed only if its marker has this

@@ -42,7 +42,7 @@ public final class LabLock: Sendable {
 
   /// Locks a lab, or returns nil if it is locked already.
   ///
-  /// The caller must hold the `LabFolders` lock, so that no other process locks or removes the lab meanwhile.
+  /// The caller must hold the `LabFolderLocator` lock, so that no other process locks or removes the lab meanwhile.
   package static func acquire(_ folder: LabFolder, holdingGlobalLock _: FileLock) throws(LabError) -> LabLock? {
     if folder.holder != nil { return nil }
     // Lock and write a new file before renaming it into place. The old file may name a dead process or, in a copied
