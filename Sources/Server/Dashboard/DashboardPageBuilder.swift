@@ -4,52 +4,41 @@ import SimBase
 
 /// Builds the dashboard and the report as self-contained HTML documents from the files in `Files/`.
 ///
-/// The scripts are concatenated into one module and their imports are dropped, so top-level names must be unique across
-/// files. The Content Security Policy allows only this script and style, by hash, so user text that is mistaken for
-/// markup cannot run.
+/// A page's script and all that it imports are concatenated into one module. Top-level names must therefore be unique
+/// across files, and each import must be one line of the form `import … './file.js';`. The Content Security Policy
+/// allows only this script and style, by hash, so user text that is mistaken for markup cannot run.
 public enum DashboardPageBuilder {
   /// The HTML of the live dashboard.
-  public static let dashboard = buildHTMLDocument(
-    styles: styles + ["desk.css"],
-    scripts: ["address.js", "request.js", "lesson-names.js"] + views + desk + [
-      "controls.js", "partition.js", "lesson-picker.js", "live.js",
-    ],
+  public static let dashboard: [UInt8] = buildHTMLDocument(
+    styles: styles + ["desk.css", "lesson.css", "terminal.css", "student.css"], script: "live.js",
     cspConnectSource: "'self'", data: [])
 
   /// The page on which a student joins a class.
-  package static let join: [UInt8] = classPageHTML(scripts: ["join.js"])
+  package static let join: [UInt8] = classPageHTML(script: "join.js")
   /// The teacher's view of a class.
-  package static let teacher: [UInt8] = classPageHTML(scripts: ["address.js", "lesson-names.js", "teacher.js"])
+  package static let teacher: [UInt8] = classPageHTML(script: "teacher.js")
 
   /// Returns a report page with a lab's recorded timeline embedded. `history` is that timeline as JSON,
   /// with `<` escaped.
   public static func reportHTML(embedding history: [UInt8]) -> [UInt8] {
     precondition(!history.contains(UInt8(ascii: "<")), "the history could end its element")
-    return buildHTMLDocument(styles: styles, scripts: views + ["report.js"], cspConnectSource: "'none'", data: history)
+    return buildHTMLDocument(styles: styles, script: "report.js", cspConnectSource: "'none'", data: history)
   }
 
-  private static let styles = ["page.css", "stage.css"]
-  private static let desk = [
-    "desk-link.js", "desk-screen.js", "desk-terminal.js", "desk-markdown.js", "desk-book.js",
-    "file-editor.js", "splitter.js", "terminal-pane.js", "desk.js",
-  ]
-  private static let views = [
-    "dom.js", "film.js", "picture.js", "machines.js", "wires.js", "services.js", "why.js",
-    "timeline.js", "board.js",
-  ]
+  private static let styles: [String] = ["theme.css", "page.css", "stage.css", "presenter.css"]
 
-  private static func classPageHTML(scripts: [String]) -> [UInt8] {
+  private static func classPageHTML(script: String) -> [UInt8] {
     buildHTMLDocument(
-      "class.html", styles: ["page.css", "class.css"], scripts: ["dom.js", "request.js"] + scripts,
-      cspConnectSource: "'self'", data: [])
+      "class.html", styles: ["theme.css", "class.css"], script: script, cspConnectSource: "'self'", data: [])
   }
 
   private static func buildHTMLDocument(
-    _ template: String = "page.html", styles: [String], scripts: [String], cspConnectSource connecting: String,
+    _ template: String = "page.html", styles: [String], script entryPoint: String, cspConnectSource connecting: String,
     data: [UInt8]
   ) -> [UInt8] {
+    var visited: Set<String> = []
     let style = concatenateFiles(styles)
-    let script = concatenateFiles(scripts)
+    let script = concatenateFiles(scriptsInImportOrder(from: entryPoint, visited: &visited))
     let policy =
       "default-src 'none'; style-src \(cspHashSource(style)); script-src \(cspHashSource(script)); connect-src \(connecting); "
       + "img-src data:; base-uri 'none'; form-action 'none'"
@@ -59,12 +48,27 @@ public enum DashboardPageBuilder {
     }
   }
 
+  /// Returns the names of a script and of everything that it imports, each after its own imports.
+  private static func scriptsInImportOrder(from name: String, visited: inout Set<String>) -> [String] {
+    guard visited.insert(name).inserted else { return [] }
+    let imports = lines(of: name).filter(isImport).map { line in
+      let path = line.split(separator: UInt8(ascii: "'"))[1]
+      return String(decoding: path.dropFirst("./".count), as: UTF8.self)
+    }
+    return imports.flatMap { scriptsInImportOrder(from: $0, visited: &visited) } + [name]
+  }
+
   /// Concatenates the dashboard's source files, omitting their import statements. Line endings are converted to LF,
   /// because browsers compute Content Security Policy hashes from that form.
   private static func concatenateFiles(_ files: [String]) -> [UInt8] {
-    let lines = files.flatMap { embeddedFile($0).split { $0 == 0x0A || $0 == 0x0D } }
-    return Array(lines.filter { !$0.starts(with: "import ".utf8) }.joined(separator: [0x0A]))
+    Array(files.flatMap(lines).filter { !isImport($0) }.joined(separator: [0x0A]))
   }
+
+  private static func lines(of name: String) -> [ArraySlice<UInt8>] {
+    embeddedFile(name).split { $0 == 0x0A || $0 == 0x0D }
+  }
+
+  private static func isImport(_ line: ArraySlice<UInt8>) -> Bool { line.starts(with: "import ".utf8) }
 
   private static func embeddedFile(_ name: String) -> [UInt8] {
     guard let text = EmbeddedFiles.dashboard[name] else { preconditionFailure("dashboard.c does not list \(name)") }

@@ -1,7 +1,7 @@
 // Making elements, and changing the page with few touches. A string only ever becomes text, never markup.
 
 const listenersOf = new WeakMap();
-const drawnTags = new Set(['svg', 'path', 'line']);
+const drawnTags = new Set(['svg', 'path', 'line', 'g', 'circle', 'rect', 'text', 'tspan', 'polygon', 'polyline']);
 
 export const byId = id => document.getElementById(id);
 

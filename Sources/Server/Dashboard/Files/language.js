@@ -1,0 +1,46 @@
+// The language of the page's own labels: English or Korean. The English text is the key of its translation.
+
+const languageStorageKey = 'swarmlab-language';
+const koreanTranslations = new Map();
+const languageListeners = [];
+let currentLanguage = initialLanguage();
+document.documentElement.lang = currentLanguage;
+
+// Returns 'en' or 'ko'.
+export const language = () => currentLanguage;
+
+// Translates a label and fills in its placeholders: t('Kill {node}', { node: 'worker1' }).
+export function t(english, values = {}) {
+  const template = (currentLanguage === 'ko' && koreanTranslations.get(english)) || english;
+  return template.replace(/\{(\w+)\}/g, (placeholder, name) => values[name] ?? placeholder);
+}
+
+export function addKorean(translations) {
+  for (const [english, korean] of Object.entries(translations)) koreanTranslations.set(english, korean);
+}
+
+export function onLanguageChange(listener) {
+  languageListeners.push(listener);
+}
+
+export function setLanguage(code) {
+  if (code === currentLanguage) return;
+  currentLanguage = code;
+  document.documentElement.lang = code;
+  try {
+    localStorage.setItem(languageStorageKey, code);
+  } catch {
+    // Without storage, the choice lasts until the page is reloaded.
+  }
+  for (const listener of languageListeners) listener(code);
+}
+
+function initialLanguage() {
+  let preferred = navigator.language;
+  try {
+    preferred = localStorage.getItem(languageStorageKey) ?? preferred;
+  } catch {
+    // Without storage, the browser's language decides.
+  }
+  return preferred.split('-')[0] === 'ko' ? 'ko' : 'en';
+}
