@@ -47,6 +47,9 @@ static const EmbeddedFile dashboard[] = {
 {"film.js", (Text){
 #embed "../../Server/Dashboard/Files/film.js"
 , 0}},
+{"icons.js", (Text){
+#embed "../../Server/Dashboard/Files/icons.js"
+, 0}},
 {"join.js", (Text){
 #embed "../../Server/Dashboard/Files/join.js"
 , 0}},
@@ -68,8 +71,8 @@ static const EmbeddedFile dashboard[] = {
 {"machines.js", (Text){
 #embed "../../Server/Dashboard/Files/machines.js"
 , 0}},
-{"p", (Text){
-#embed "../../Server/Dashboard/Files/p"
+{"menu.js", (Text){
+#embed "../../Server/Dashboard/Files/menu.js"
 , 0}},
 {"page.css", (Text){
 #embed "../../Server/Dashboard/Files/page.css"
@@ -83,6 +86,9 @@ static const EmbeddedFile dashboard[] = {
 {"picture.js", (Text){
 #embed "../../Server/Dashboard/Files/picture.js"
 , 0}},
+{"preferences.js", (Text){
+#embed "../../Server/Dashboard/Files/preferences.js"
+, 0}},
 {"presenter.css", (Text){
 #embed "../../Server/Dashboard/Files/presenter.css"
 , 0}},
@@ -94,6 +100,9 @@ static const EmbeddedFile dashboard[] = {
 , 0}},
 {"services.js", (Text){
 #embed "../../Server/Dashboard/Files/services.js"
+, 0}},
+{"settings.js", (Text){
+#embed "../../Server/Dashboard/Files/settings.js"
 , 0}},
 {"splitter.js", (Text){
 #embed "../../Server/Dashboard/Files/splitter.js"

@@ -1,4 +1,5 @@
 // The language of the page's own labels: English or Korean. The English text is the key of its translation.
+import { loadSetting, saveSetting } from './settings.js';
 
 const languageStorageKey = 'swarmlab-language';
 const koreanTranslations = new Map();
@@ -27,20 +28,11 @@ export function setLanguage(code) {
   if (code === currentLanguage) return;
   currentLanguage = code;
   document.documentElement.lang = code;
-  try {
-    localStorage.setItem(languageStorageKey, code);
-  } catch {
-    // Without storage, the choice lasts until the page is reloaded.
-  }
+  saveSetting(languageStorageKey, code);
   for (const listener of languageListeners) listener(code);
 }
 
 function initialLanguage() {
-  let preferred = navigator.language;
-  try {
-    preferred = localStorage.getItem(languageStorageKey) ?? preferred;
-  } catch {
-    // Without storage, the browser's language decides.
-  }
+  const preferred = loadSetting(languageStorageKey) ?? navigator.language;
   return preferred.split('-')[0] === 'ko' ? 'ko' : 'en';
 }

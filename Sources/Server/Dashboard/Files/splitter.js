@@ -1,5 +1,7 @@
 // A divider between two panes, which can be dragged or moved with the arrow keys.
 import { el } from './dom.js';
+import { onLanguageChange, t } from './language.js';
+import { loadSetting, saveSetting } from './settings.js';
 
 // `pane` returns the element before the divider, and `area` its container. The pane's size, as a percentage of the
 // container, is written to the CSS variable `--NAME` and saved in local storage.
@@ -12,11 +14,11 @@ export function splitter(name, label, orientation, pane, area) {
     const share = Math.round(Math.min(Math.max(wanted, 5), 90));
     document.documentElement.style.setProperty(`--${name}`, `${share}%`);
     bar.setAttribute('aria-valuenow', share);
-    withStorage(storage => storage.setItem(name, share));
+    saveSetting(name, share);
     dispatchEvent(new Event('resize'));
   };
   const bar = el('div', {
-    class: ['splitter', name], role: 'separator', tabindex: '0', 'aria-label': label, 'aria-orientation': orientation,
+    class: ['splitter', name], role: 'separator', tabindex: '0', 'aria-label': t(label), 'aria-orientation': orientation,
     'aria-valuenow': '50', onfocus: () => bar.setAttribute('aria-valuenow', Math.round(present())),
     onpointerdown: event => bar.setPointerCapture(event.pointerId),
     onpointermove: event => {
@@ -29,14 +31,8 @@ export function splitter(name, label, orientation, pane, area) {
       set(present() + step);
     },
   });
-  withStorage(storage => storage.getItem(name) && set(Number(storage.getItem(name))));
+  onLanguageChange(() => bar.setAttribute('aria-label', t(label)));
+  const saved = Number(loadSetting(name));
+  if (saved) set(saved);
   return bar;
-}
-
-function withStorage(use) {
-  try {
-    use(localStorage);
-  } catch {
-    // Without local storage, the sizes last until the tab is closed or reloaded.
-  }
 }
