@@ -20,9 +20,6 @@ static const EmbeddedFile dashboard[] = {
 {"desk-book.js", (Text){
 #embed "../../Server/Dashboard/Files/desk-book.js"
 , 0}},
-{"desk-link.js", (Text){
-#embed "../../Server/Dashboard/Files/desk-link.js"
-, 0}},
 {"desk-markdown.js", (Text){
 #embed "../../Server/Dashboard/Files/desk-markdown.js"
 , 0}},
@@ -115,6 +112,9 @@ static const EmbeddedFile dashboard[] = {
 , 0}},
 {"teacher.js", (Text){
 #embed "../../Server/Dashboard/Files/teacher.js"
+, 0}},
+{"terminal-connection.js", (Text){
+#embed "../../Server/Dashboard/Files/terminal-connection.js"
 , 0}},
 {"terminal-pane.js", (Text){
 #embed "../../Server/Dashboard/Files/terminal-pane.js"

@@ -16,10 +16,10 @@ final class DashboardTerminal {
   }
 
   let promptSession: LabShellSession
-  private let pane: Int
+  let pane: Int
   /// Whether the terminal has changes that the browser has not received.
   private(set) var hasUpdate = true
-  private let session: LiveLabSession
+  let session: LiveLabSession
   private var output: [UInt8] = []
   /// Typed lines that are queued until the shell is idle.
   private var typed: [String] = []
@@ -43,7 +43,7 @@ final class DashboardTerminal {
     promptSession.console.show = { [unowned self] in appendOutput($0) }
   }
 
-  private var scheduler: CooperativeScheduler { session.backend.scheduler }
+  var scheduler: CooperativeScheduler { session.backend.scheduler }
 
   private var prompt: String {
     if !begun.isEmpty { return "> " }

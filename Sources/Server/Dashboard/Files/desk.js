@@ -1,7 +1,7 @@
 // The desk: one or two panes of terminals, beside the text of a lab.
 import { el } from './dom.js';
 import { DeskBook } from './desk-book.js';
-import { linkDesk } from './desk-link.js';
+import { TerminalConnection } from './terminal-connection.js';
 import { toBase64 } from './file-editor.js';
 import { splitter } from './splitter.js';
 import { TerminalPane } from './terminal-pane.js';
@@ -28,7 +28,8 @@ export class Desk {
   // `restart` makes the lab anew for its lesson.
   constructor(element, restart) {
     this.#element = element;
-    this.#link = linkDesk({
+    this.#link = new TerminalConnection();
+    const listeners = {
       terminals: (news) => this.#hear(news),
       choices: (news) => this.#panes[news.pane].terminal(news.place).offer(news),
       progress: (news) => this.book.showProgress(news),
@@ -44,8 +45,9 @@ export class Desk {
         for (const pane of this.#panes) pane.lose();
         this.#tell('The lab does not answer. The terminals reconnect when it is running again.');
       },
-    });
-    this.book = new DeskBook(this.#link.send, restart);
+    };
+    for (const [type, listener] of Object.entries(listeners)) this.#link.on(type, listener);
+    this.book = new DeskBook(message => this.#link.send(message), restart);
     const hideButton = el('button', { class: 'desk-hide', onclick: () => this.hide() }, 'Hide');
     this.#panes = [[this.#splitButton, hideButton], []]
       .map((tools, number) => new TerminalPane(number, this.#link, () => this.#tell(''), tools));
@@ -57,7 +59,7 @@ export class Desk {
     element.append(
       this.book.element, splitter('lesson-width', 'Width of the lesson', 'vertical', () => this.book.element, page),
       splitter('board-height', 'Height of the node view', 'horizontal', () => document.querySelector('main'), page),
-      el('div', { class: 'desk-shells' }, row, this.#notice, el('p', { id: 'desk-help', class: 'sr-only' }, DESK_HELP)));
+      el('div', { class: 'terminals desk-shells' }, row, this.#notice, el('p', { id: 'desk-help', class: 'sr-only' }, DESK_HELP)));
     addEventListener('beforeunload', (event) => {
       if (this.#panes.some((pane) => pane.hasUnsavedFile)) event.preventDefault();
     });
