@@ -10,6 +10,13 @@ extension OutputMatcher {
       file: file, line: command.line, machine: command.machine, script: substitutingBoundIDs(command.script),
       expected: command.expected.map(substitutingBoundIDs), actual: Self.splitOutputLines(output, exitStatus: status),
       status: status, verdict: .failed)
+    if command.isSetup {
+      step.isSetup = true
+      step.verdict = command.acceptsExit(with: status) ? .passed : .failed
+      // Any output is accepted. Matching it binds the IDs that later commands may use.
+      _ = matches(expected: command.expected, actual: step.actual, isUnordered: command.isUnordered)
+      return step
+    }
     let actual =
       command.expected.contains(where: Self.isOptionalClockOrOutageLine)
       ? step.actual : step.actualWithoutOptionalLines

@@ -26,12 +26,19 @@ public struct LabDocument: Sendable, Equatable {
   public var items: [RunnableLabItem]
   /// The lab file's original text, for display and for rewriting.
   public var source: DecodedTextFile
-  /// The 1-based numbers of the lab file's prose lines. Front matter, commands, output, checks and notes are not prose.
+  /// The 1-based numbers of the lab file's prose lines. Front matter, commands, output, checks, notes, questions
+  /// and hints are not prose.
   public var prose: [Int] = []
   /// The `##` sections, in file order.
   public var sections: [LabSection] = []
   /// The presenter's notes, in file order.
   public var notes: [PresenterNote] = []
+  /// The predictions and quizzes, in file order.
+  public var questions: [LabQuestion] = []
+  /// The hints of all exercises, in file order.
+  public var hints: [ExerciseHint] = []
+  /// The 1-based numbers of the lines that hold the Markdown of questions and hints.
+  var questionAndHintLines: [Int] = []
 
   /// The exercise checks of the lab file, in file order.
   public var checks: [ExerciseCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }
@@ -128,6 +135,8 @@ public struct LabCommand: Sendable, Equatable {
   public var isUnordered: Bool
   /// Whether the output must match on every seed. Set by a trailing `# always` comment.
   public var isRequired: Bool
+  /// Whether the command is in a `setup` block. Students do not see it, and only its exit status is checked.
+  public var isSetup = false
 
   /// Returns the script without a trailing `# always` or `# any order` comment, which only `lab test` reads.
   package static func removingTestDirective(_ script: String) -> String {

@@ -30,10 +30,11 @@ struct LabParser {
     if hasFrontMatter { try readFrontMatter() }
     while at < lines.count {
       let line = lines[at]
-      if let fence = parseOpeningFence(line) {
+      if let fence = CodeFence(line) {
         try readCodeBlock(fence)
         continue
       }
+      if tryReadPredictionParagraph() { continue }
       if document.title.isEmpty, line.hasPrefix("# ") { document.title = line.dropFirst(2).trimmed() }
       if line.hasPrefix("## ") {
         document.sections.append(
@@ -46,14 +47,25 @@ struct LabParser {
       document.prose.append(at)
     }
     try validateCheckNames()
+    try validateQuestionNames()
   }
 
-  /// Verifies that check names are unique, and that every solution names an existing check.
+  private func validateQuestionNames() throws(LabFileError) {
+    var names: Set<String> = []
+    for question in document.questions where !names.insert(question.name).inserted {
+      throw LabFileError(line: question.line, "there are two questions named \(question.name)")
+    }
+  }
+
+  /// Verifies that check names are unique, and that every solution and hint names an existing check.
   private func validateCheckNames() throws(LabFileError) {
     var names: [String] = []
     for check in document.checks {
       if names.contains(check.name) { throw LabFileError(line: check.line, "there are two checks named \(check.name)") }
       names.append(check.name)
+    }
+    for hint in document.hints where !names.contains(hint.exercise) {
+      throw LabFileError(line: hint.line, "there is no check named \(hint.exercise)")
     }
     for item in document.items {
       switch item {
@@ -191,34 +203,34 @@ struct LabParser {
 
   // MARK: Fences
 
-  private struct CodeFence {
-    var marks: String
-    var kind: String
-    var argument: String
-  }
-
-  private func parseOpeningFence(_ line: String) -> CodeFence? {
-    let marks = line.prefix { $0 == "`" }
-    guard marks.count >= 3 else { return nil }
-    let fields = line.dropFirst(marks.count).trimmed().split(separator: " ", maxSplits: 1).map(String.init)
-    return CodeFence(
-      marks: String(marks), kind: fields.first ?? "", argument: fields.count > 1 ? fields[1].trimmed() : "")
-  }
-
   private mutating func readCodeBlock(_ fence: CodeFence) throws(LabFileError) {
     let first = at
     at += 1
     let start = at
-    while at < lines.count, !isClosingFence(lines[at], for: fence) { at += 1 }
+    while at < lines.count, !fence.isClosed(by: lines[at]) { at += 1 }
     guard at < lines.count else { throw LabFileError(line: first + 1, "the fence is never closed") }
     let range = start..<at
     at += 1
     let inside = Array(lines[range])
-    if !["console", "check", "solution", "wrong", "note"].contains(fence.kind) { document.prose += first + 1...at }
     switch fence.kind {
     case "console": document.items += parseCommands(in: range).map(RunnableLabItem.command)
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
+    case "setup": try readSetup(in: range, fence: fence, line: first + 1)
+    case "predict", "quiz":
+      let name = fence.argument.isEmpty ? defaultQuestionName : fence.argument
+      let kind: LabQuestion.Kind = fence.kind == "quiz" ? .quiz : .prediction
+      document.questions.append(try LabQuestion(parsing: inside, kind: kind, name: name, line: first + 1))
+      document.questionAndHintLines += range.map { $0 + 1 }
+    case "hint":
+      let text = inside.joinedWithoutOuterBlankLines
+      if fence.argument.isEmpty {
+        throw LabFileError(line: first + 1, "a hint block needs the name of its check: ```hint NAME")
+      }
+      if text.isEmpty { throw LabFileError(line: first + 1, "this hint has no text") }
+      document.hints.append(ExerciseHint(line: first + 1, exercise: fence.argument, text: text))
+      document.questionAndHintLines += range.map { $0 + 1 }
     case "file":
+      document.prose += first + 1...at
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file block needs a path: ```file PATH") }
       document.items.append(.file(parseFileBlock(argument: fence.argument, contents: inside, line: first + 1)))
     case "check", "solution", "wrong":
@@ -232,12 +244,45 @@ struct LabParser {
         throw LabFileError(line: first + 1, "a \(fence.kind) without commands does nothing")
       }
       document.items.append(fence.kind == "solution" ? .solution(script) : .wrong(script))
-    default: break
+    default: document.prose += first + 1...at
     }
   }
 
-  private func isClosingFence(_ line: String, for fence: CodeFence) -> Bool {
-    line.hasPrefix(fence.marks) && line.allSatisfy { $0 == "`" || $0 == " " }
+  private mutating func readSetup(in range: Range<Int>, fence: CodeFence, line: Int) throws(LabFileError) {
+    guard fence.argument.isEmpty else {
+      throw LabFileError(line: line, "a setup block takes no name: the prompt of each command names its machine")
+    }
+    guard document.checks.isEmpty, document.commands.allSatisfy(\.isSetup) else {
+      throw LabFileError(line: line, "a setup block must come before the first console block and the first check")
+    }
+    let commands = parseCommands(in: range)
+    let firstText = range.first { !lines[$0].trimmed().isEmpty && !lines[$0].hasPrefix("#") }
+    guard let first = commands.first, first.line - 1 <= firstText ?? .max else {
+      throw LabFileError(line: line, "a setup block begins with a prompt and a command, such as `$ docker ps`")
+    }
+    for var command in commands {
+      command.isSetup = true
+      document.items.append(.command(command))
+    }
+  }
+
+  private var defaultQuestionName: String { "question-\(document.questions.count + 1)" }
+
+  /// Reads a paragraph that begins with `**Predict:**`. Returns false if none begins at the current line.
+  private mutating func tryReadPredictionParagraph() -> Bool {
+    func endsParagraph(_ line: String) -> Bool {
+      line.trimmed().isEmpty || line.hasPrefix("#") || CodeFence(line) != nil
+    }
+    guard let label = LabQuestion.predictionLabels.first(where: lines[at].hasPrefix),
+      document.prose.last != at || endsParagraph(lines[at - 1])
+    else { return false }
+    let paragraph = lines[at...].prefix { !endsParagraph($0) }
+    let text = ([lines[at].dropFirst(label.count).trimmed()] + paragraph.dropFirst()).joinedWithoutOuterBlankLines
+    if text.isEmpty { return false }
+    document.questions.append(LabQuestion(line: at + 1, kind: .prediction, name: defaultQuestionName, text: text))
+    document.questionAndHintLines += paragraph.indices.map { $0 + 1 }
+    at = paragraph.endIndex
+    return true
   }
 
   private func parseFileBlock(argument: String, contents: [String], line: Int) -> FileCodeBlock {
@@ -300,109 +345,6 @@ struct LabParser {
           isRequired: remark.includes("always")))
     }
     return found
-  }
-}
-
-/// A prompt at the beginning of a line, and the command after it.
-struct ShellPromptLine: Equatable {
-  var machine: CommandLocation
-  var command: String
-
-  /// Parses a line. Returns nil if the line does not begin with a prompt.
-  init?(_ line: String, knownPrompts prompts: [(prefix: String, machine: CommandLocation)] = []) {
-    for (prefix, machine) in prompts where line.hasPrefix(prefix) {
-      self.init(machine: machine, command: line.dropFirst(prefix.count).trimmed())
-      return
-    }
-    if let inner = ShellPromptLine.parseBracketedPrompt(line) ?? ShellPromptLine.parseUserAtHostPrompt(line)
-      ?? ShellPromptLine.parseArrowPrompt(line) ?? ShellPromptLine.parseShortPrompt(line)
-    {
-      self = inner
-    } else {
-      return nil
-    }
-  }
-
-  private init(machine: CommandLocation, command: String) {
-    self.machine = machine
-    self.command = command
-  }
-
-  /// Parses a prompt of the form `[root@manager1 ~]# docker node ls`.
-  private static func parseBracketedPrompt(_ line: String) -> ShellPromptLine? {
-    guard line.hasPrefix("["), let at = line.firstIndex(of: "@"), let end = line[at...].firstIndex(of: "]"),
-      isUserOrHostName(line[line.index(after: line.startIndex)..<at])
-    else { return nil }
-    let inside = line[line.index(after: at)..<end].split(separator: " ", omittingEmptySubsequences: false)
-    let rest = line[line.index(after: end)...]
-    guard inside.count == 2, isUserOrHostName(inside[0]), rest.hasPrefix("#") || rest.hasPrefix("$") else { return nil }
-    return ShellPromptLine(machine: .node(String(inside[0])), command: rest.dropFirst().trimmed())
-  }
-
-  /// Parses a prompt of the form `docker@manager:~$ docker node ls`, optionally after `> `.
-  private static func parseUserAtHostPrompt(_ line: String) -> ShellPromptLine? {
-    let text = line.hasPrefix("> ") ? line.dropFirst(2) : line[...]
-    guard let at = text.firstIndex(of: "@"), let colon = text[at...].firstIndex(of: ":"),
-      isUserOrHostName(text[..<at]), isUserOrHostName(text[text.index(after: at)..<colon]),
-      let end = text[colon...].firstIndex(where: { $0 == "$" || $0 == "#" || $0 == " " }), text[end] != " "
-    else { return nil }
-    let name = String(text[text.index(after: at)..<colon])
-    return ShellPromptLine(machine: .node(name), command: text[text.index(after: end)...].trimmed())
-  }
-
-  /// Parses a zsh prompt such as `(base) ➜ accountservice docker build .`, with or without the directory.
-  private static func parseArrowPrompt(_ line: String) -> ShellPromptLine? {
-    guard let arrow = line.firstIndex(of: "➜") else { return nil }
-    let before = line[..<arrow].trimmed()
-    guard before.isEmpty || (before.hasPrefix("(") && before.hasSuffix(")")) else { return nil }
-    let rest = line[line.index(after: arrow)...].trimmed()
-    let fields = rest.split(separator: " ", maxSplits: 2).map(String.init)
-    let isDirectory =
-      fields.count > 1
-      && (fields[0].hasPrefix("~") || fields[0].hasPrefix("/")
-        || (!isKnownCommand(fields[0]) && isKnownCommand(fields[1])))
-    return ShellPromptLine(machine: .laptop, command: isDirectory ? fields.dropFirst().joined(separator: " ") : rest)
-  }
-
-  private static func isKnownCommand(_ name: String) -> Bool {
-    ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(name)
-      || ShellLanguage.ownCommands.contains(name)
-  }
-
-  /// Parses the short prompts `$ docker ps`, `$docker ps` and `> docker ps`.
-  private static func parseShortPrompt(_ line: String) -> ShellPromptLine? {
-    if line == "$" || line == ">" { return nil }
-    if line.hasPrefix("$ ") || line.hasPrefix("> ") {
-      return ShellPromptLine(machine: .laptop, command: line.dropFirst(2).trimmed())
-    }
-    guard line.hasPrefix("$"), let next = line.dropFirst().first, next.isLowercase else { return nil }
-    return ShellPromptLine(machine: .laptop, command: line.dropFirst().trimmed())
-  }
-
-  private static func isUserOrHostName(_ text: Substring) -> Bool {
-    !text.isEmpty && text.allSatisfy { $0.isLetter || $0.isNumber || "._-".contains($0) }
-  }
-
-  /// Removes the shell's continuation prompt, such as `> ` or `dquote> `, from a later line of a command.
-  static func removingContinuationPrompt(_ line: String) -> String {
-    let mark = line.prefix { $0.isLowercase }
-    let rest = line.dropFirst(mark.count)
-    let isMark =
-      mark.isEmpty
-      || [
-        "dquote", "quote", "bquote", "pipe", "heredoc", "for", "while", "if", "then", "else", "cmdsubst", "cmdand",
-        "cmdor", "subsh", "braceparam", "cursh",
-      ].contains(String(mark))
-    if isMark, rest == ">" { return "" }
-    return isMark && rest.hasPrefix("> ") ? String(rest.dropFirst(2)) : line
-  }
-
-  /// Returns the text of the shell comment at the end of a command, or "" if there is none.
-  static func trailingComment(_ script: String) -> String {
-    guard let last = script.split(separator: "\n").last, let mark = last.lastIndex(of: "#"), mark > last.startIndex,
-      last[last.index(before: mark)] == " "
-    else { return "" }
-    return last[last.index(after: mark)...].trimmed()
   }
 }
 

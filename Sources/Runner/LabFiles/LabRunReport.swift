@@ -28,6 +28,8 @@ public struct LabCommandResult: Sendable, Equatable {
   /// The command's exit status; nil if it timed out.
   public var status: Int?
   public var verdict: Verdict
+  /// Whether the command is part of the hidden set-up.
+  public var isSetup = false
 
   /// Whether `lab bless` should write this command's actual output into the lab file. That is so if the output differs
   /// from the expected output, or if the file omits the output of a `swarmlab` command.
