@@ -8,11 +8,13 @@ import SimBase
 #endif
 
 /// The folder of a lesson or scenario that may be a stranger's. Neither `..` nor a symbolic link leads out of it.
-struct ConfinedFolder {
-  var path: String
+package struct ConfinedFolder {
+  let path: String
+
+  package init(path: String) { self.path = path }
 
   /// Reads a regular file at a path relative to the folder.
-  func read(_ relativePath: String, maximumMiB: Int) throws(LessonFileError) -> [UInt8] {
+  package func read(_ relativePath: String, maximumMiB: Int) throws(LessonFileError) -> [UInt8] {
     let file = try resolve(relativePath)
     guard Files.isRegularFile(file) else { throw .notAFile }
     guard Files.size(of: file) <= maximumMiB << 20 else { throw .tooLarge(maximumMiB: maximumMiB) }
@@ -20,7 +22,7 @@ struct ConfinedFolder {
   }
 
   /// Returns the absolute path of an existing file or folder inside this folder, with symbolic links resolved.
-  func resolve(_ relativePath: String) throws(LessonFileError) -> String {
+  package func resolve(_ relativePath: String) throws(LessonFileError) -> String {
     let normalized = try Self.normalize(relativePath)
     guard let root = Self.realPath(path), let file = Self.realPath(path + "/" + normalized) else { throw .missing }
     guard file.split(separator: "/").starts(with: root.split(separator: "/")) else { throw .outsideFolder }
