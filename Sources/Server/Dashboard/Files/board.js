@@ -1,37 +1,54 @@
-// What the dashboard and the report share: the instant shown, the thing chosen, and drawing all views of them.
+// What the dashboard and the report share: the time shown, the selection, and the drawing of all views.
 import { byId, el, patch } from './dom.js';
-import { beliefView, flyTasks, tag, truthView } from './machines.js';
+import './korean-board.js';
+import { onLanguageChange, t } from './language.js';
+import { beliefView, truthView } from './machines.js';
 import { Picture } from './picture.js';
+import { preferenceSwitches } from './preferences.js';
 import { networksView, servicesView } from './services.js';
-import { drawTimeline, wireTimeline } from './timeline.js';
+import { animateTaskMoves, tag } from './task-chips.js';
+import { Timeline } from './timeline.js';
 import { whyView } from './why.js';
 import { drawWires } from './wires.js';
 
+// The board's classes, from the most spacious to the densest. See stage.css.
+const boardDensities = ['', 'compact', 'compact tight', 'compact tight minimal'];
+
 export class Board {
   film = null;
-  // In what the film falls short.
+  // Notes on what the history lacks.
   remarks = [];
-  // The name or ID of what the story is told of.
+  // The name or ID of the selected node, service or task.
   chosen = null;
-  // The machines of one side, while somebody picks a partition.
+  // The nodes of one side, while the user defines a partition.
   picked = null;
-  // The buttons that act on the lab; none in a report.
+  // The controls that act on the lab. A report has none.
   liveControls = null;
 
+  #timeline = new Timeline(this);
   #cursor = null;
   #picture = null;
+  #belief = null;
   #opener = null;
-  #sentenceCount = 0;
-  #isDue = false;
-  #restsUntil = 0;
+  #eventCount = 0;
+  #isDrawScheduled = false;
+  #earliestDrawTime = 0;
 
   constructor() {
-    wireTimeline(this);
-    byId('witness').onchange = () => this.redraw();
-    addEventListener('resize', () => this.refresh());
-    document.querySelector('main').onkeydown = event => { if (event.key === 'Escape') this.choose(null); };
-    this.#wireSwitch('dark', matchMedia('(prefers-color-scheme: dark)').matches);
-    this.#wireSwitch('large', false);
+    byId('page-tools').append(preferenceSwitches());
+    byId('witness').onchange = () => {
+      byId('board').scrollTop = 0;
+      this.redraw();
+    };
+    document.querySelector('main').onkeydown = event => {
+      if (event.key === 'Escape') this.choose(null);
+    };
+    new ResizeObserver(() => this.redraw()).observe(byId('board'), { box: 'border-box' });
+    translateStaticLabels();
+    onLanguageChange(() => {
+      translateStaticLabels();
+      this.redraw();
+    });
   }
 
   get isPast() { return this.#cursor !== null; }
@@ -41,7 +58,7 @@ export class Board {
 
   name({ name, seed }) {
     document.title = `${name} · swarmlab`;
-    patch(byId('lab'), `${name}, seed ${seed}`);
+    patch(byId('lab'), `${name} · `, el('span', { 'data-text': 'seed' }, t('seed')), ` ${seed}`);
   }
 
   // Shows an instant; null follows the end.
@@ -54,72 +71,99 @@ export class Board {
     if (this.picked) {
       if (id === null) this.picked = null;
       else if (!this.picked.delete(id)) this.picked.add(id);
-      return this.redraw();
+      this.redraw();
+      return;
     }
     if (!byId('why').contains(document.activeElement)) this.#opener = document.activeElement;
-    [this.chosen, this.#picture] = [id, null];
+    this.chosen = id;
+    this.#picture = null;
     this.#draw();
     byId('why').scrollTop = 0;
     (id ? byId('why') : this.#opener)?.focus();
   }
 
-  // Draws all anew.
+  // Draws every view, whether or not the scene has changed.
   redraw() {
     this.#picture = null;
     this.refresh();
   }
 
-  // Draws what the film has changed, and leaves the browser most of its time however large the lab is.
+  // Draws what has changed. However large the lab is, drawing takes at most a fifth of the browser's time.
   refresh() {
-    if (this.#isDue || !this.film) return;
-    this.#isDue = true;
+    if (this.#isDrawScheduled || !this.film) return;
+    this.#isDrawScheduled = true;
     setTimeout(() => requestAnimationFrame(() => {
-      const began = performance.now();
-      this.#isDue = false;
+      const start = performance.now();
+      this.#isDrawScheduled = false;
       this.#draw();
-      this.#restsUntil = performance.now() + Math.max(this.isPast ? 0 : 150, 4 * (performance.now() - began));
-    }), this.#restsUntil - performance.now());
+      this.#earliestDrawTime = performance.now() + Math.max(this.isPast ? 0 : 150, 4 * (performance.now() - start));
+    }), this.#earliestDrawTime - performance.now());
   }
 
   #draw() {
     const { film, at } = this;
     const scene = film.sceneAt(at);
     const isNew = this.#picture?.scene !== scene;
-    if (isNew) this.#drawMachines(this.#picture = new Picture(scene));
-    const picture = this.#picture;
-    const first = Math.ceil(at / 1000) * 1000 - 60_000;
-    const seconds = Array.from({ length: 60 }, (_, number) => first + number * 1000)
-      .map(from => film.requests(from, Math.min(at, from + 1000)));
-    patch(byId('services'), servicesView(this, picture, seconds));
-    patch(byId('networks'), networksView(picture, film.requests(at - 10_000, at)));
-    if (isNew || this.#sentenceCount !== film.happenings.length) patch(byId('why'), whyView(this, picture));
-    this.#sentenceCount = film.happenings.length;
-    drawTimeline(this);
-    drawWires(picture, film.requests(at - 2000, at), at);
+    if (isNew) {
+      const witness = byId('witness').value;
+      this.#picture = new Picture(scene);
+      this.#belief = scene.nodes.has(witness) ? new Picture(scene, witness) : null;
+      this.#drawToolbar();
+      this.#drawNodes();
+    }
+    this.#drawLists();
+    if (isNew || this.#eventCount !== film.happenings.length) patch(byId('why'), whyView(this, this.#picture));
+    this.#eventCount = film.happenings.length;
+    this.#timeline.draw();
+    fitBoard(isNew);
+    drawWires(this.#picture, film.requests(at - 2000, at), at);
   }
 
-  #drawMachines(picture) {
-    const [tone, words] = picture.standing;
+  #drawToolbar() {
+    const picture = this.#picture;
+    const [tone, summary] = picture.standing;
     patch(byId('standing'),
-      this.isPast && this.liveControls && [tag('warn', 'viewing the past'), ' '], el('span', { class: tone }, words));
+      el('span', { class: ['status', tone] }, summary), ' ',
+      this.isPast && this.liveControls && tag('warn', t('viewing the past')));
     patch(byId('rewind'), this.liveControls?.onRewind());
     patch(byId('faults'), this.controls?.onStage(picture));
-    const witness = byId('witness').value;
-    const managers = picture.machines.filter(machine => machine.isManager || machine.id === witness);
+    const managers = picture.machines.filter(machine => machine.isManager || machine.id === byId('witness').value);
     patch(byId('witness'),
-      el('option', { value: '' }, 'actual state'), managers.map(({ id }) => el('option', { 'data-key': id }, id)));
-    patch(byId('belief'),
-      picture.scene.nodes.has(witness) && beliefView(this, new Picture(picture.scene, witness), picture));
-    byId('stage').classList.toggle('cutting', Boolean(this.picked));
-    flyTasks(byId('truth'), () => patch(byId('truth'), truthView(this, picture)));
+      el('option', { value: '' }, t('actual state')), managers.map(({ id }) => el('option', { 'data-key': id }, id)));
   }
 
-  #wireSwitch(name, isOnAtFirst) {
-    const set = isOn => {
-      byId(name).setAttribute('aria-pressed', document.documentElement.classList.toggle(name, isOn));
-      this.refresh();
-    };
-    byId(name).onclick = () => set(!document.documentElement.classList.contains(name));
-    set(isOnAtFirst);
+  #drawNodes() {
+    patch(byId('belief'), this.#belief && beliefView(this, this.#belief, this.#picture));
+    byId('stage').classList.toggle('cutting', Boolean(this.picked));
+    animateTaskMoves(byId('truth'), () => patch(byId('truth'), truthView(this, this.#picture)));
   }
+
+  #drawLists() {
+    const { film, at } = this;
+    const first = Math.ceil(at / 1000) * 1000 - 60_000;
+    const seconds = Array.from({ length: 60 }, (_, index) => first + index * 1000)
+      .map(from => film.requests(from, Math.min(at, from + 1000)));
+    const belief = this.#belief?.witness.raft ? this.#belief : null;
+    patch(byId('services-title'), belief ? t('Services in the view of {node}', { node: belief.witness.id }) : t('Services'));
+    patch(byId('services'), servicesView(this, belief ?? this.#picture, seconds));
+    patch(byId('networks'), networksView(this.#picture, film.requests(at - 10_000, at)));
+  }
+}
+
+// Picks the most spacious density at which the nodes and services need no scrolling.
+// Each try costs a layout, so more spacious ones are tried only if `mayExpand`.
+function fitBoard(mayExpand) {
+  const board = byId('board');
+  const contentHeight = () => byId('services').offsetTop + byId('services').offsetHeight;
+  const fits = () => contentHeight() <= board.clientHeight;
+  const first = mayExpand && fits() ? 0 : boardDensities.indexOf(board.className);
+  for (const density of boardDensities.slice(first)) {
+    board.className = density;
+    if (fits()) return;
+  }
+}
+
+function translateStaticLabels() {
+  for (const element of document.querySelectorAll('[data-text]')) element.textContent = t(element.dataset.text);
+  for (const element of document.querySelectorAll('[data-label]')) element.ariaLabel = t(element.dataset.label);
 }

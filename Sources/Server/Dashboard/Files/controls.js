@@ -1,40 +1,81 @@
-// The buttons that act on a running lab. Each shows the command that does the same.
+// The buttons and menus that act on a running lab. Each shows the equivalent command.
 import { labPath } from './address.js';
 import { byId, el, patch } from './dom.js';
+import { iconButton } from './icons.js';
+import { onLanguageChange, t } from './language.js';
 import { wireKnife } from './partition.js';
 import { requestJSON } from './request.js';
 
-const paceChoices = [0.1, 0.5, 1, 2, 5, 10, 60];
+const clockSpeedChoices = [0.1, 0.5, 1, 2, 5, 10, 60];
 const shellWord = word => /^[\w./:=%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-const deed = (label, onclick, whom) => el('button', { onclick, 'aria-label': whom && `${label} ${whom}` }, label);
+const controlButton = (label, onclick, attributes) => el('button', { onclick, ...attributes }, label);
 
 export class Controls {
   labName = 'lab';
-  // The requests that this page is sending: to which service, and how to stop them.
-  #load = null;
+  paused = false;
+  speed = null;
 
+  // The requests that this page is sending: an AbortController with the ID of their `service`.
+  #load = null;
   #hasRewound = false;
-  // The last answer to "What would help?", and what it is about.
+  // The last answer to "What would help?", with the `id` of its subject.
   #explanation = null;
 
   constructor(board, desk) {
-    [this.board, this.desk] = [board, desk];
-    wireKnife(board, side => this.#split(side));
-    this.#say(el('span', { class: 'muted' }, 'Inject a fault. The equivalent command for each click appears here.'));
+    this.board = board;
+    this.desk = desk;
+    wireKnife(board, side => this.#partition(side));
+    onLanguageChange(() => this.#drawClock());
+  }
+
+  // Runs `swarmlab chaos`. Resolves to whether it succeeded.
+  chaos(...words) {
+    return this.#post('chaos', { words }, ['chaos', ...words]);
+  }
+
+  // Runs `swarmlab clock`. Resolves to whether it succeeded.
+  clock(verb, body = {}) {
+    return this.#post(`clock/${verb}`, body, ['clock', verb, ...Object.values(body).map(String)]);
+  }
+
+  // Pauses the clock, and advances it to the next event.
+  async step() {
+    if (!await this.clock('pause')) return;
+    const { events, message } = await requestJSON(`${labPath}next`);
+    if (events > 0) await this.clock('step', { events });
+    else this.#showStatus(message ?? t('Paused. No event is due in the next minute.'));
   }
 
   onClock({ paused, speed }) {
-    const speeds = [...new Set([...paceChoices, speed])].sort((a, b) => a - b);
-    const setSpeed = ({ target }) => this.#clock('speed', { speed: Number(target.value) }).then(isDone => {
-      if (!isDone) target.value = speed;
-    });
-    patch(byId('pace'),
-      deed(paused ? 'Resume' : 'Pause', () => this.#clock(paused ? 'resume' : 'pause')),
-      el('button', { title: 'Pause and advance to the next event', onclick: () => this.#step() }, 'Step'),
-      el('select', { 'aria-label': 'Speed', onchange: setSpeed },
-        speeds.map(value => el('option', { value }, `${value}×`))),
-      ['10s', '1m', '1h'].map(span => deed(`+${span}`, () => this.#clock('advance', { for: span }), 'ahead')));
-    byId('pace').querySelector('select').value = speed;
+    if (paused === this.paused && speed === this.speed) return;
+    this.paused = paused;
+    this.speed = speed;
+    this.#drawClock();
+  }
+
+  advanceMenuItems() {
+    return [[t('Advance 10 seconds'), '10s'], [t('Advance 1 hour'), '1h']]
+      .map(([label, duration]) => ({ label, run: () => this.clock('advance', { for: duration }) }));
+  }
+
+  nodeMenu({ id, up, faults, member }, { leader }) {
+    const fault = (label, hint, verb, ...words) => ({ label, hint, run: () => this.chaos(verb, id, ...words) });
+    const [label, availability] = member?.availability === 'active' ? [t('Drain'), 'drain'] : [t('Activate'), 'active'];
+    return [
+      [!up && fault(t('Restart'), null, 'restart'), up && faults.length > 0 && fault(t('Heal'), null, 'heal')],
+      up ? [
+        { ...fault(t('Kill'), t('with its containers'), 'kill'), isDanger: true },
+        fault(t('Power cut'), t('without warning'), 'power-cut'),
+        fault(t('Cut'), t('from the network'), 'cut'),
+        fault(t('Slow'), t('by 500 ms'), 'slow', '500ms'),
+        fault(t('Freeze'), t('answers nothing'), 'freeze'),
+      ] : [],
+      [
+        member && leader
+          && { label, run: () => this.#runDocker(leader, ['node', 'update', '--availability', availability, member.hostname]) },
+        up && { label: t('Terminal'), run: () => this.desk.show(id) },
+      ],
+    ];
   }
 
   onRewind() {
@@ -43,12 +84,12 @@ export class Controls {
       this.#explanation = null;
       this.board.redraw();
     };
-    const here = () => {
+    const rewindToCursor = () => {
       const to = `${(this.board.at / 1000).toFixed(6)}s`;
       rewind({ to }, '--to', to);
     };
-    if (this.board.isPast) return deed('Continue from here', here);
-    return this.#hasRewound && deed('Undo rewind', () => rewind({ undo: true }, '--undo'));
+    if (this.board.isPast) return controlButton(t('Continue from here'), rewindToCursor);
+    return this.#hasRewound && controlButton(t('Undo rewind'), () => rewind({ undo: true }, '--undo'));
   }
 
   onExplain(id) {
@@ -58,124 +99,123 @@ export class Controls {
       this.board.redraw();
     };
     const { message, state, causes = [], outlook, steps = [] } = this.#explanation?.id === id ? this.#explanation : {};
-    const line = ({ node, words }) => `${node ? `${node}# ` : '$ swarmlab '}${words.map(shellWord).join(' ')}`;
+    const commandLine = ({ node, words }) => `${node ? `${node}# ` : '$ swarmlab '}${words.map(shellWord).join(' ')}`;
     return el('div', { id: 'explanation', role: 'status' },
-      deed(state ? 'Ask again' : 'What would help?', ask), message && el('p', { class: 'bad' }, message),
-      state && [[state, ...causes, outlook].map(text => el('p', {}, text)),
-        steps.map(step => el('p', {}, el('code', {}, line(step))))]);
+      controlButton(state ? t('Ask again') : t('What would help?'), ask, { class: 'small' }),
+      message && el('p', { class: 'bad' }, message),
+      state && [state, ...causes, outlook].map(text => el('p', {}, text)),
+      steps.map(step => el('p', {}, el('code', {}, commandLine(step)))));
   }
 
   onStage(picture) {
     const { board } = this;
     const pick = side => {
       board.picked = side;
+      byId('witness').value = '';
       board.redraw();
     };
-    if (board.picked) {
+    if (!board.picked) {
       return [
-        el('span', { role: 'status' }, board.picked.size > 0
-          ? `One side: ${[...board.picked].filter(id => picture.scene.nodes.has(id)).join(', ')}`
-          : 'Draw a line between the nodes, or select the nodes of one side.'),
-        deed('Split', () => this.#split(board.picked)), deed('Cancel', () => pick(null)),
+        picture.faults.length > 0 && controlButton(t('Heal all'), () => this.chaos('heal', 'all'), { 'data-key': 'heal' }),
+        controlButton(t('Partition…'), () => pick(new Set()), { class: 'quiet' }),
       ];
     }
-    return [deed('Partition…', () => pick(new Set())), deed('Heal all', () => this.#chaos('heal', 'all'))];
-  }
-
-  onCard({ id, up, faults }) {
-    const fault = (label, ...words) => deed(label, () => this.#chaos(label.toLowerCase(), id, ...words), id);
-    if (!up) return fault('Restart');
-    return [fault('Kill'), fault('Cut'), fault('Slow', '500ms'), faults.length > 0 && fault('Heal')];
-  }
-
-  onMachine(machine, picture) {
-    const { id, up, member } = machine;
-    const [label, availability] = member?.availability === 'active' ? ['Drain', 'drain'] : ['Activate', 'active'];
+    const nodes = [...board.picked].filter(id => picture.scene.nodes.has(id)).join(', ');
     return [
-      this.onCard(machine),
-      up && [
-        deed('Freeze', () => this.#chaos('freeze', id), id), deed('Power cut', () => this.#chaos('power-cut', id), id),
-        deed('Terminal', () => this.desk.show(id), id),
-      ],
-      member && this.#docker(picture, label, 'node', 'update', '--availability', availability, member.hostname),
+      el('span', { role: 'status' },
+        nodes ? t('One side: {nodes}', { nodes }) : t('Draw a line between the nodes, or select the nodes of one side.')),
+      controlButton(t('Split'), () => this.#partition(board.picked), { class: 'primary' }),
+      controlButton(t('Cancel'), () => pick(null), { class: 'quiet' }),
     ];
   }
 
   onService(service, picture) {
-    const port = service.ports.find(own => own.protocol === 'tcp' && own.published > 0);
-    const whom = `to ${service.name}`;
-    if (this.#load?.service === service.id) return deed('Stop requests', () => this.#load?.abort(), whom);
-    return port && deed('Send requests', () => this.#send(service, port, picture), whom);
+    if (this.#load?.service === service.id) {
+      return controlButton(t('Stop requests'), () => this.#load?.abort(),
+        { class: 'small', 'aria-label': t('Stop requests to {name}', service) });
+    }
+    const port = service.ports.find(({ protocol, published }) => protocol === 'tcp' && published > 0);
+    return port && controlButton(t('Send requests'), () => this.#sendRequests(service, port, picture),
+      { class: 'small', 'aria-label': t('Send requests to {name}', service) });
   }
 
-  onLogs(thing, picture) {
-    return this.#docker(picture, 'Logs', 'service', 'logs', '--tail', '20', thing.service ? thing.id : thing.name);
+  onLogs(taskOrService, { leader }) {
+    const words = ['service', 'logs', '--tail', '20', taskOrService.service ? taskOrService.id : taskOrService.name];
+    return leader && controlButton(t('Logs'), () => this.#runDocker(leader, words), { class: 'small' });
   }
 
-  withoutServices(picture) {
-    const words = '--name web --replicas 6 --publish 8080:80 nginx:alpine'.split(' ');
-    return this.#docker(picture, 'Start a web service', 'service', 'create', ...words);
+  withoutServices({ leader }) {
+    const words = 'service create --name web --replicas 6 --publish 8080:80 nginx:alpine'.split(' ');
+    return leader && controlButton(t('Start a web service'), () => this.#runDocker(leader, words), { class: 'small' });
   }
 
-  // Requests to a service that is gone would have no button to stop them.
+  // Stops the requests to a service that is removed, because their button is gone too.
   follow(frame) {
     if (this.#load && frame.rows.services?.[this.#load.service] === null) this.#load.abort();
   }
 
-  // A button that types a command into the leader's terminal.
-  #docker({ leader }, label, ...words) {
-    return leader && deed(label, () => this.desk.run(leader.id, ['docker', ...words].map(shellWord).join(' ')));
+  #drawClock() {
+    const { paused, speed } = this;
+    if (speed === null) return;
+    const speeds = [...new Set([...clockSpeedChoices, speed])].sort((a, b) => a - b);
+    const setSpeed = async ({ target }) => {
+      if (!await this.clock('speed', { speed: Number(target.value) })) target.value = speed;
+    };
+    patch(byId('pace'),
+      paused ? iconButton('play', t('Resume'), () => this.clock('resume'), { class: 'primary icon-only' })
+        : iconButton('pause', t('Pause'), () => this.clock('pause')),
+      iconButton('step', t('Step'), () => this.step(), { title: t('Step: pause and advance to the next event') }),
+      controlButton('+1m', () => this.clock('advance', { for: '1m' }), { class: 'quiet', 'aria-label': t('+1m ahead') }),
+      el('select', { class: 'quiet', 'aria-label': t('Speed'), onchange: setSpeed },
+        speeds.map(value => el('option', { value }, `${value}×`))));
+    byId('pace').querySelector('select').value = speed;
   }
 
-  // Requests come in at the last node that is well, which is the least likely to be the one that is killed.
-  async #send(service, port, picture) {
+  #runDocker(node, words) {
+    this.desk.run(node.id, ['docker', ...words].map(shellWord).join(' '));
+  }
+
+  // Requests enter at the last healthy node, which is the least likely to be killed.
+  async #sendRequests(service, port, picture) {
     const hasPort = machine =>
       port.mode === 'ingress' || machine.tasks.some(task => task.runs && task.service === service.id);
-    const doors = picture.machines.filter(machine => machine.swarm === 'active' && hasPort(machine));
-    const door = doors.findLast(machine => machine.faults.length === 0) ?? doors[0] ?? picture.machines[0];
-    const words = ['load', `http://${door.id}:${port.published}/`, '--rate', '10', '--for', '1h', '--timeout', '900ms'];
+    const entries = picture.machines.filter(machine => machine.swarm === 'active' && hasPort(machine));
+    const entry = entries.findLast(machine => machine.faults.length === 0) ?? entries[0] ?? picture.machines[0];
+    const words = ['load', `http://${entry.id}:${port.published}/`, '--rate', '10', '--for', '1h', '--timeout', '900ms'];
+    const load = Object.assign(new AbortController(), { service: service.id });
     this.#load?.abort();
-    const load = this.#load = Object.assign(new AbortController(), { service: service.id });
-    this.board.refresh();
+    this.#load = load;
     await this.#post('run', { words }, words, load.signal);
     if (this.#load === load) this.#load = null;
     this.board.refresh();
   }
 
-  #split(side) {
+  #partition(side) {
     const { board } = this;
     const all = [...board.film.sceneAt(board.at).nodes.keys()];
     const sides = [all.filter(id => side.has(id)), all.filter(id => !side.has(id))].sort((a, b) => a.length - b.length);
-    if (sides[0].length === 0) return this.#say('A partition needs nodes on both sides. Try again.');
+    if (sides[0].length === 0) {
+      this.#showStatus(t('A partition needs nodes on both sides. Try again.'));
+      return;
+    }
     board.picked = null;
-    this.#chaos('partition', sides.map(ids => ids.join(' ')).join(' | '));
+    this.chaos('partition', sides.map(ids => ids.join(' ')).join(' | '));
   }
 
-  async #step() {
-    if (!await this.#clock('pause')) return;
-    const { events } = await (await fetch(`${labPath}next`)).json();
-    if (events > 0) this.#clock('step', { events });
-    else this.#say('Paused. No event is due in the next minute.');
-  }
-
-  #chaos(...words) { return this.#post('chaos', { words }, ['chaos', ...words]); }
-
-  #clock(verb, body = {}) {
-    return this.#post(`clock/${verb}`, body, ['clock', verb, ...Object.values(body).map(String)]);
-  }
-
-  // Whether it was done.
   async #post(path, body, [verb, ...words], signal) {
     const lab = this.labName === 'lab' ? [] : ['--name', this.labName];
     const command = () => ['$ ', el('code', {}, ['swarmlab', verb, ...lab, ...words].map(shellWord).join(' '))];
-    this.#say(command());
+    this.#showStatus(command());
     this.board.seek(null);
-    const answer = await fetch(labPath + path, { method: 'POST', body: JSON.stringify(body), signal }).then(own => own.json())
-      .catch(() => ({ message: !signal?.aborted && 'the lab does not answer' }));
-    const trouble = answer.message || answer.errors || answer.moot && 'no effect: the lab is already in that state';
-    if (trouble) this.#say(command(), ' ', el('span', { class: 'bad' }, trouble));
-    return !trouble;
+    const answer = await fetch(labPath + path, { method: 'POST', body: JSON.stringify(body), signal })
+      .then(response => response.json())
+      .catch(() => ({ message: !signal?.aborted && t('the lab does not answer') }));
+    const error = answer.message || answer.errors || answer.moot && t('no effect: the lab is already in that state');
+    if (error) this.#showStatus(command(), ' ', el('span', { class: 'bad' }, error));
+    return !error;
   }
 
-  #say(...words) { patch(byId('command'), words); }
+  #showStatus(...content) {
+    patch(byId('command'), content);
+  }
 }

@@ -4,7 +4,10 @@ import { Board } from './board.js';
 import { Controls } from './controls.js';
 import { byId, el, patch } from './dom.js';
 import { Desk } from './desk.js';
+import { eventText } from './event-text.js';
 import { Film, isMark } from './film.js';
+import { icon } from './icons.js';
+import { onLanguageChange, t } from './language.js';
 import { LessonPicker } from './lesson-picker.js';
 import { delay, requestJSON } from './request.js';
 
@@ -23,20 +26,24 @@ class Dashboard {
   #nodes = new Map();
   #feed = null;
   #past = null;
-  #pace = '';
   #timer = null;
   // In a class: the student's name, and the path of the published ports.
   #about = {};
 
   constructor() {
     this.board.liveControls = this.controls;
-    patch(byId('extras'),
-      el('button', { onclick: () => this.lessons.open() }, 'Lessons'),
-      el('button', { onclick: () => this.#toggleDesk() }, 'Terminals'));
+    this.#drawHeaderButtons();
+    onLanguageChange(() => this.#drawHeaderButtons());
     document.addEventListener('visibilitychange', () => this.#heedVisibility());
     this.#connect();
     this.#heedVisibility();
     this.#poll();
+  }
+
+  #drawHeaderButtons() {
+    patch(byId('extras'),
+      el('button', { class: 'quiet', onclick: () => this.lessons.open() }, icon('lessons'), t('Lessons')),
+      el('button', { class: 'quiet', onclick: () => this.#toggleDesk() }, icon('terminal'), t('Terminals')));
   }
 
   #connect() {
@@ -66,9 +73,10 @@ class Dashboard {
     const feed = this.#feed;
     const { problem, status, message } = await requestJSON(`${labPath}about`);
     if (feed !== this.#feed || feed.readyState === EventSource.OPEN) return;
-    const waitsFor = this.#about.student ? 'when the class is back' : 'after `swarmlab up`; a new lab has a new address';
-    const silence = status === 403 ? message : `The lab does not answer. The dashboard reconnects ${waitsFor}.`;
-    patch(byId('notice'), problem ?? silence);
+    const advice = this.#about.student
+      ? t('The lab does not answer. The dashboard reconnects when the class is back.')
+      : t('The lab does not answer. The dashboard reconnects after `swarmlab up`; a new lab has a new address.');
+    patch(byId('notice'), problem ?? (status === 403 ? message : advice));
     // After an error status, such as a reverse proxy's 502, the browser does not try again by itself.
     await delay(pollInterval);
     if (!document.hidden) this.#heedVisibility();
@@ -97,14 +105,12 @@ class Dashboard {
     this.controls.follow(frame);
     this.#tellDesk(frame);
     const marks = frame.happenings.filter(isMark);
-    if (marks.length > 0) patch(byId('spoken'), marks.slice(0, 3).map(mark => mark.text).join(' '));
+    if (marks.length > 0) patch(byId('spoken'), marks.slice(0, 3).map(eventText).join(' '));
   }
 
   #tick(clock) {
     this.board.film.end = clock.at;
-    const pace = `${clock.speed} ${clock.paused}`;
-    if (pace !== this.#pace) this.controls.onClock(clock);
-    this.#pace = pace;
+    this.controls.onClock(clock);
   }
 
   async #poll() {
@@ -126,8 +132,8 @@ class Dashboard {
     const { sites } = this.#about;
     const reachable = links.filter(link => sites || link.answersOn);
     patch(byId('ports'), reachable.map(({ port, node, answersOn, leadsTo }) => el('a', {
-      class: 'tag', href: sites ? `${labPath}${sites}${node}/${port}/` : `http://${answersOn}/`,
-      target: '_blank', rel: 'noopener noreferrer', title: `Open port ${port} of ${node}`,
+      class: 'tag info', href: sites ? `${labPath}${sites}${node}/${port}/` : `http://${answersOn}/`,
+      target: '_blank', rel: 'noopener noreferrer', title: t('Open port {port} of {node}', { port, node }),
     }, `${leadsTo ?? ''} :${port} ↗`)));
   }
 
@@ -156,6 +162,7 @@ class Dashboard {
 if (labPath) {
   new Dashboard();
 } else {
-  document.body.textContent = 'This tab does not have the lab’s access key. '
-    + 'Open your class’s join link again, or the address that `swarmlab dashboard` prints.';
+  document.body.replaceChildren(el('p', { class: 'callout warn' },
+    t('This tab does not have the lab’s access key.'), ' ',
+    t('Open your class’s join link again, or the address that `swarmlab dashboard` prints.')));
 }

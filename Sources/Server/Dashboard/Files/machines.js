@@ -1,154 +1,167 @@
-// The machines and their tasks: as they are, and as a manager believes them to be.
+// The nodes and their tasks: as they are, and as a manager believes them to be.
 import { el } from './dom.js';
-import { faultVerb, plural } from './picture.js';
+import { t } from './language.js';
+import { menuButton } from './menu.js';
+import { faultVerb } from './picture.js';
+import { tag, taskChips } from './task-chips.js';
 
-// Beyond so many, machines are small tiles; beyond the second number only those in trouble are added.
-export const roomyLimit = 16;
-const tileLimit = 600;
-const faultWords = {
+// With more nodes than this, workers are small tiles.
+export const nodeCardLimit = 16;
+// Beyond this many nodes, only those with a fault are drawn.
+const nodeTileLimit = 600;
+const nodeFaultTags = {
   kill: 'killed', 'power-cut': 'no power', stop: 'stopped', wipe: 'wiped', freeze: 'frozen', cut: 'cut off',
   'fill-disk': 'disk full', hang: 'task hung', unhealthy: 'task unhealthy',
 };
 
 // The larger side of a partition is not drawn as broken.
-const hurts = ({ sides }, id) => sides.some(own => own.includes(id) && sides.every(side => own.length <= side.length));
-const isHurt = machine => machine.faults.some(fault => hurts(fault, machine.id));
-
-export const tag = (tone, text) => el('span', { class: ['tag', tone] }, text);
-export const gauge = share => el('div', { class: 'gauge' }, el('span', { style: { width: `${share * 100}%` } }));
+const impairs = ({ sides }, id) => sides.some(side => side.includes(id) && sides.every(other => side.length <= other.length));
+const isImpaired = machine => machine.faults.some(fault => impairs(fault, machine.id));
 
 export function truthView(board, picture) {
-  const [managers, workers] = ranks(picture, machine => trueCard(board, picture, machine));
+  const total = picture.machines.length;
   return [
-    managers, el('div', { class: 'gap' }, el('span', { class: 'tag muted', 'data-place': '' }, 'outside')), workers,
-    picture.machines.length > tileLimit && el('p', { class: 'muted' },
-      `Showing the first ${tileLimit} of ${picture.machines.length} nodes, plus any with a fault.`),
-    tray(board, picture),
+    nodeLayoutView(picture, picture.partition, machine => actualNodeCard(board, picture, machine)),
+    total > nodeTileLimit && el('p', { class: 'muted' },
+      t('Showing the first {count} of {total} nodes, plus any with a fault.', { count: nodeTileLimit, total })),
+    unplacedTasksView(board, picture),
   ];
 }
 
 export function beliefView(board, belief, truth) {
   const { id, raft } = belief.witness;
-  const title = el('h3', {}, `As seen by ${id}`);
-  if (!raft) return [title, el('p', {}, `${id} is not a running manager at this time, so it has no view.`)];
-  const behind = truth.machines.filter(machine => raft.managers.includes(machine.id))
-    .reduce((most, machine) => Math.max(most, machine.raft?.applied ?? 0), 0) - raft.applied;
-  const replicas = service => `${service.name} ${service.tasks.filter(task => task.look === 'running').length}`
-    + (service.replicas === null ? '' : `/${service.replicas}`);
+  const heading = text => el('div', { class: 'belief-summary' },
+    el('h3', {}, t('As seen by {node}', { node: id })), ' ', text);
+  if (!raft) return heading(t('{node} is not a running manager at this time, so it has no view.', { node: id }));
   return [
-    title,
-    el('p', {},
-      raft.leader ? `It sees ${raft.leader === id ? 'itself' : raft.leader} as the leader` : 'It knows of no leader',
-      ` in term ${raft.term}. `,
-      behind > 0 ? `Its store is ${plural(behind, 'Raft commit')} behind. ` : 'Its store is up to date. ',
-      belief.services.length > 0 && `Running tasks in its view: ${belief.services.map(replicas).join(', ')}.`),
-    ranks(belief, machine => machine.member && believedCard(board, belief, truth, machine)), tray(board, belief),
+    heading([believedLeaderText(belief.witness), ' ', storeLagText(raft, truth)]),
+    nodeLayoutView(belief, null, machine => machine.member && believedNodeCard(board, belief, truth, machine)),
+    unplacedTasksView(board, belief),
   ];
 }
 
-// The tasks that count, and after them the latest of those that are history.
-export function taskChips(board, tasks, limit, pastLimit) {
-  const shown = [
-    ...tasks.filter(task => !task.isPast).slice(0, limit), ...tasks.filter(task => task.isPast).slice(0, pastLimit),
-  ];
-  return el('div', { class: 'bar' },
-    shown.map(task => el('button', {
-      class: ['task', task.look, board.chosen === task.id && 'chosen'], style: { '--hue': task.hue },
-      'data-key': task.id, 'data-task': task.name, title: task.image, onclick: () => board.choose(task.id),
-    }, task.name, ' ', el('small', { class: !task.word && 'sr-only' }, task.word || 'running'))),
-    tasks.length > shown.length && el('span', { class: 'muted' }, `${tasks.length - shown.length} more`));
+// Describes a node's containers, and the share of its resources that their tasks reserve.
+export function nodeLoadText({ tasks, containers, member }) {
+  const reservedPercent = resource => {
+    const reserved = tasks.filter(task => !task.isPast).reduce((sum, task) => sum + (task.reserved?.[resource] ?? 0), 0);
+    return member ? Math.round(100 * reserved / member.resources[resource]) : 0;
+  };
+  const cpu = reservedPercent('cpus');
+  const memory = reservedPercent('memory');
+  return [
+    containers.length === 1 ? t('1 container') : t('{count} containers', { count: containers.length }),
+    cpu > 0 && t('{cpu}% CPU reserved', { cpu }), memory > 0 && t('{memory}% memory reserved', { memory }),
+  ].filter(Boolean).join(', ');
 }
 
-export function loadOf(machine) {
-  const held = machine.tasks.filter(task => !task.isPast);
-  const shares = [['cpus', 'CPU'], ['memory', 'memory']].map(([field, name]) => {
-    const reserved = held.reduce((sum, task) => sum + (task.reserved?.[field] ?? 0), 0);
-    return reserved > 0 && machine.member && `${Math.round(100 * reserved / machine.member.resources[field])}% ${name}`;
-  }).filter(Boolean);
-  return plural(machine.containers.length, 'container') + (shares.length ? `, ${shares.join(' and ')} reserved` : '');
+function believedLeaderText({ id, raft }) {
+  if (!raft.leader) return t('It knows of no leader in term {term}.', raft);
+  if (raft.leader === id) return t('It sees itself as the leader in term {term}.', raft);
+  return t('It sees {leader} as the leader in term {term}.', raft);
 }
 
-function ranks(picture, card) {
-  const shown = picture.machines.filter((machine, place) => place < tileLimit || isHurt(machine));
-  return [true, false].map(isManager => {
-    const rank = shown.filter(machine => machine.isManager === isManager).slice(0, 2 * tileLimit);
-    return el('div', { class: ['rank', !isManager && shown.length > roomyLimit && 'dense'] }, rank.map(card));
+function storeLagText(raft, truth) {
+  const peers = truth.machines.filter(machine => raft.managers.includes(machine.id));
+  const count = Math.max(...peers.map(peer => peer.raft?.applied ?? 0)) - raft.applied;
+  if (count <= 0) return t('Its store is up to date.');
+  return count === 1 ? t('Its store is 1 Raft commit behind.') : t('Its store is {count} Raft commits behind.', { count });
+}
+
+// Puts managers above workers. Each side of a partition gets its own column, as do nodes that are on neither side.
+function nodeLayoutView(picture, partition, cardView) {
+  const shown = picture.machines.filter((machine, index) => index < nodeTileLimit || isImpaired(machine))
+    .slice(0, 2 * nodeTileLimit);
+  const sideOf = ({ id }) => partition?.sides.findIndex(side => side.includes(id)) ?? -1;
+  const columns = [0, 1, -1].map(side => ({
+    side,
+    managers: shown.filter(machine => machine.isManager && sideOf(machine) === side),
+    workers: shown.filter(machine => !machine.isManager && sideOf(machine) === side),
+  })).filter(column => column.managers.length + column.workers.length > 0);
+  const widths = columns.map(({ managers, workers }) => Math.min(4, Math.max(managers.length, workers.length)));
+  const style = { 'grid-template-columns': widths.map(width => `minmax(0, ${width}fr)`).join(' ') };
+  return el('div', { class: ['node-columns', partition && 'partitioned'], style },
+    columns.map(({ side, managers, workers }, index) => el('div', { class: 'node-column', 'data-side': 'AB'[side] },
+      el('p', { class: 'node-column-title' }, partition && partitionSideTitle(picture, side, managers.length)),
+      el('div', { class: 'rank' }, managers.map(cardView)),
+      el('div', { class: 'gap' },
+        index === 0 && !picture.witness && el('span', { class: 'tag', 'data-place': '' }, t('outside'))),
+      el('div', { class: ['rank', shown.length > nodeCardLimit && 'dense'] }, workers.map(cardView)))));
+}
+
+function partitionSideTitle(picture, side, count) {
+  if (side < 0) return t('Reaches both sides');
+  const total = picture.machines.filter(machine => machine.isManager).length;
+  return [el('b', {}, t('Side {side}', { side: 'AB'[side] })), ' · ', t('{count} of {total} managers', { count, total })];
+}
+
+function actualNodeCard(board, picture, machine) {
+  const { id, raft, up, others } = machine;
+  const leads = raft?.role === 'leader';
+  const faults = machine.faults.filter(fault => fault !== picture.partition);
+  const containerNames = others.slice(0, 6).map(container => container.name.replace(/\.\w{25}$/, ''));
+  return nodeCardView(board, picture, machine, {
+    classes: [leads && 'leads', isImpaired(machine) && 'hurt', !up && 'dead'],
+    tags: [
+      leads && tag('warn', t('★ Leader')), raft?.role === 'candidate' && tag('warn', t('asks for votes')),
+      !up && faults.length === 0 && tag('bad', t('off')),
+      up && machine.swarm !== 'active' && tag('muted', t(machine.swarm === 'inactive' ? 'no swarm' : machine.swarm)),
+      faults.map(fault => tag(impairs(fault, id) ? 'bad' : 'muted', nodeFaultText(fault, id))),
+    ],
+    controls: board.controls,
+    note: others.length > 0 && t('Containers: {names}', { names: containerNames.join(', ') }),
   });
 }
 
-function trueCard(board, picture, machine) {
-  const { id, raft, up } = machine;
-  const tags = [
-    raft?.role === 'leader' && tag('warn', '★ Leader'), raft?.role === 'candidate' && tag('warn', 'asks for votes'),
-    !up && machine.faults.length === 0 && tag('bad', 'off'),
-    up && machine.swarm !== 'active' && tag('muted', machine.swarm === 'inactive' ? 'no swarm' : machine.swarm),
-    machine.faults.map(fault => tag(hurts(fault, id) ? 'bad' : 'muted', faultLabel(fault, id))),
-  ];
-  const looks = [raft?.role === 'leader' && 'leads', isHurt(machine) && 'hurt', !up && 'dead'];
-  return machineCard(board, picture, machine, looks, tags, () => [
-    machine.others.length > 0 && el('p', { class: 'muted' },
-      'Containers: ', machine.others.slice(0, 6).map(other => other.name.replace(/\.\w{25}$/, '')).join(', ')),
-    el('div', { class: 'bar deeds' }, board.controls?.onCard(machine)),
-  ]);
-}
-
-function believedCard(board, belief, truth, machine) {
+function believedNodeCard(board, belief, truth, machine) {
   const { raft } = belief.witness;
-  const real = truth.machines.find(other => other.id === machine.id);
+  const actual = truth.machines.find(other => other.id === machine.id);
   const leads = raft.leader === machine.id;
   const summary = ({ member, tasks }) =>
     `${member?.status} ${member?.availability} ${tasks.filter(task => task.look === 'running').map(task => task.id)}`;
-  const isMistaken = summary(machine) !== summary(real) || leads !== (truth.leader === real)
-    || !real.up && machine.member.status === 'ready';
-  return machineCard(board, belief, machine, [leads && 'leads', isMistaken && 'mistaken'], [
-    leads && tag('warn', '★ Leader'), raft.unreachable.includes(machine.id) && tag('bad', 'unreachable'),
-    isMistaken && tag('warn', 'out of date'),
-  ], () => []);
+  const isMistaken = summary(machine) !== summary(actual) || leads !== (truth.leader === actual)
+    || !actual.up && machine.member.status === 'ready';
+  return nodeCardView(board, belief, machine, {
+    classes: [leads && 'leads', isMistaken && 'mistaken'],
+    tags: [
+      leads && tag('warn', t('★ Leader')), raft.unreachable.includes(machine.id) && tag('bad', t('unreachable')),
+      isMistaken && tag('info', t('out of date')),
+    ],
+  });
 }
 
-function machineCard(board, picture, machine, looks, tags, more) {
+function nodeCardView(board, picture, machine, { classes, tags, controls, note }) {
   const { id, member } = machine;
-  const isTile = !machine.isManager && picture.machines.length > roomyLimit;
-  const head = el('div', { class: 'bar' },
+  const isTile = !machine.isManager && picture.machines.length > nodeCardLimit;
+  const heading = el('div', { class: 'bar machine-heading' },
     el('h3', {}, el('button', { class: 'plain', onclick: () => board.choose(id) }, id)), tags,
-    member && member.status !== 'ready' && tag(member.status === 'down' ? 'bad' : 'muted', member.status),
-    member && member.availability !== 'active' && tag('warn', member.availability));
+    member && member.status !== 'ready' && tag(member.status === 'down' ? 'bad' : 'muted', t(member.status)),
+    member && member.availability !== 'active' && tag('warn', t(member.availability)));
   return el('div', {
-    class: ['card machine', ...looks, (board.chosen === id || board.picked?.has(id)) && 'chosen'],
+    class: ['card machine', ...classes, (board.chosen === id || board.picked?.has(id)) && 'chosen'],
     'data-key': id, 'data-place': id, onclick: event => event.target.closest('button') || board.choose(id),
-  }, head, isTile ? taskDots(machine) : [
-    el('p', { class: 'muted' },
-      [member?.role, picture.witness ? member.status : loadOf(machine)].filter(Boolean).join(' · ')),
-    !picture.witness && gauge(machine.containers.length / picture.mostTasks),
-    taskChips(board, machine.tasks, 24, 3), more(),
+  }, heading, isTile ? nodeTileDots(machine) : [
+    controls && menuButton(t('Actions for {node}', { node: id }), () => controls.nodeMenu(machine, picture)),
+    el('p', { class: 'muted secondary' },
+      member && `${t(member.role)} · `, picture.witness ? t(member.status) : nodeLoadText(machine)),
+    taskChips(board, machine.tasks, 24, 3), note && el('p', { class: 'muted' }, note),
   ]);
 }
 
-function taskDots(machine) {
-  return el('div', { class: 'dots', role: 'img', 'aria-label': loadOf(machine) },
+function nodeTileDots(machine) {
+  return el('div', { class: 'dots', role: 'img', 'aria-label': nodeLoadText(machine) },
     machine.tasks.slice(0, 18).map(task => el('span', { class: ['task', task.look], style: { '--hue': task.hue } })));
 }
 
-function tray(board, picture) {
-  return picture.unplaced.length > 0 && el('div', { class: 'card tray', 'data-key': 'tray' },
-    el('h3', {}, 'Waiting for a node'), taskChips(board, picture.unplaced, 40, 0));
+function unplacedTasksView(board, picture) {
+  return picture.unplaced.length > 0 && el('div', { class: 'bar tray', 'data-key': 'tray' },
+    el('h3', {}, t('Waiting for a node')), taskChips(board, picture.unplaced, 40, 0));
 }
 
-function faultLabel(fault, id) {
-  if (fault.sides.length === 2) return fault.sides[0].includes(id) ? '◧ side A' : '◨ side B';
-  return faultWords[faultVerb(fault)] ?? [faultVerb(fault), ...fault.words.split(' ').slice(2)].join(' ');
-}
-
-// Lets each task that has just appeared fly in from where its slot was before.
-export function flyTasks(stage, redraw) {
-  const chips = () => [...stage.querySelectorAll('[data-task]')];
-  const before = new Set(chips());
-  const origins = new Map([...before].filter(chip => !chip.matches('.past'))
-    .map(chip => [chip.dataset.task, chip.getBoundingClientRect()]));
-  redraw();
-  if (matchMedia('(prefers-reduced-motion: reduce)').matches) return;
-  for (const chip of chips().filter(own => !before.has(own) && origins.has(own.dataset.task))) {
-    const [from, to] = [origins.get(chip.dataset.task), chip.getBoundingClientRect()];
-    chip.animate({ translate: [`${from.x - to.x}px ${from.y - to.y}px`, '0 0'] }, { duration: 800, easing: 'ease' });
+function nodeFaultText(fault, id) {
+  if (fault.sides.length === 2) {
+    const others = fault.sides.find(side => !side.includes(id));
+    return t('cut from {nodes}', { nodes: others.slice(0, 2).join(', ') + (others.length > 2 ? '…' : '') });
   }
+  const verb = faultVerb(fault);
+  return t(nodeFaultTags[verb] ?? [verb, ...fault.words.split(' ').slice(2)].join(' '));
 }

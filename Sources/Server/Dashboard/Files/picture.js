@@ -1,12 +1,12 @@
 // Makes sense of a scene's rows: which machine has which tasks, who leads, and where belief and truth part.
 import { groupBy } from './dom.js';
+import { t } from './language.js';
 
 const endedStates = ['complete', 'shutdown', 'failed', 'rejected', 'remove', 'orphaned'];
 // Red is for what is broken.
 const serviceHues = [212, 150, 275, 38, 185, 315, 85];
 const nameOrder = new Intl.Collator('en', { numeric: true }).compare;
 
-export const plural = (count, thing) => `${count} ${thing}${count === 1 ? '' : 's'}`;
 export const faultVerb = fault => fault.words.split(' ')[0];
 
 export class Picture {
@@ -35,7 +35,8 @@ export class Picture {
     });
     this.services = services.map(service => ({ ...service, tasks: byService.get(service.id) ?? [] }));
     this.unplaced = (byNode.get(null) ?? []).filter(task => !task.isPast);
-    this.mostTasks = this.machines.reduce((most, machine) => Math.max(most, machine.containers.length), 4);
+    // The newest partition, which is drawn as a wall.
+    this.partition = this.faults.findLast(fault => faultVerb(fault) === 'partition');
     // One that is cut off may still think that it leads, in an older term.
     this.leader = this.machines.filter(machine => machine.raft?.role === 'leader')
       .sort((a, b) => b.raft.term - a.raft.term)[0];
@@ -60,12 +61,14 @@ export class Picture {
     const hasQuorum = one => isAwake(one)
       && managers.filter(other => isAwake(other) && (one === other || !this.isSevered(one.id, other.id, '2377/tcp')))
         .length >= need;
-    if (this.machines.every(machine => machine.up && machine.swarm === 'inactive')) return ['muted', 'No swarm yet'];
+    if (this.machines.every(machine => machine.up && machine.swarm === 'inactive')) return ['muted', t('No swarm yet')];
     const { leader } = this;
-    if (leader && hasQuorum(leader)) return ['good', `${leader.id} is the leader, term ${leader.raft.term}`];
-    if (managers.some(hasQuorum)) return ['warn', 'No working leader: an election is due'];
-    if (!managers.some(isAwake)) return ['bad', 'No quorum: no manager is running'];
-    return ['bad', `No quorum: ${need} managers must reach each other`];
+    if (leader && hasQuorum(leader)) {
+      return ['good', t('{node} is the leader, term {term}', { node: leader.id, term: leader.raft.term })];
+    }
+    if (managers.some(hasQuorum)) return ['warn', t('No working leader: an election is due')];
+    if (!managers.some(isAwake)) return ['bad', t('No quorum: no manager is running')];
+    return ['bad', t('No quorum: {count} managers must reach each other', { count: need })];
   }
 
   #task(task) {

@@ -1,88 +1,103 @@
-// Services with their replicas, updates and requests; networks with who talks to whom.
+// The cards of services, with their replicas, updates and requests, and of networks, with their traffic.
 import { el, groupBy } from './dom.js';
-import { gauge, tag } from './machines.js';
+import { t } from './language.js';
+import { tag } from './task-chips.js';
 
-const mostCards = 60;
-const total = routes => Math.round(routes.reduce((sum, route) => sum + route.count, 0));
-const failing = routes => routes.filter(route => route.outcome !== 'answered');
+const listCardLimit = 60;
+const sumOfRequests = routes => Math.round(routes.reduce((sum, route) => sum + route.count, 0));
 
 // `seconds` holds the requests of each of the last seconds, oldest first.
 export function servicesView(board, picture, seconds) {
-  if (picture.services.length === 0) {
-    return el('div', { class: 'card' },
-      el('p', { class: 'bar' }, 'None yet.', board.controls?.withoutServices(picture)));
-  }
-  const asked = seconds.map(routes => groupBy(routes, route => route.to));
-  return firstCards(picture.services, service => {
-    const wanted = service.replicas ?? service.tasks.filter(task => !task.isUnwanted).length;
-    const isJob = service.mode.includes('job');
-    const done = service.tasks.filter(task => isJob ? task.state === 'complete' : task.look === 'running');
-    const ports = service.ports.map(port => `${port.published}→${port.target}/${port.protocol} ${port.mode}`);
-    return el('div', { class: ['card', board.chosen === service.id && 'chosen'], 'data-key': service.id },
-      el('div', { class: 'bar' },
-        el('h3', {}, el('button', {
-          class: 'task', style: { '--hue': picture.hues.get(service.id) }, onclick: () => board.choose(service.id),
-        }, service.name)),
-        tag(done.length >= wanted ? 'good' : 'warn', `${done.length}/${wanted} ${isJob ? 'complete' : 'running'}`),
-        board.controls?.onService(service, picture)),
-      el('p', { class: 'muted' }, [service.image, service.mode, ...ports.slice(0, 6)].join(' · ')),
-      service.update && updateProgress(service.update, done.filter(task => !task.isOld).length, wanted),
-      requestChart(asked.map(routes => routes.get(service.name) ?? [])));
-  });
+  if (picture.services.length === 0) return emptyListView(board.controls?.withoutServices(picture));
+  const byTarget = seconds.map(routes => groupBy(routes, route => route.to));
+  return limitedCards(picture.services,
+    service => serviceCardView(board, picture, service, byTarget.map(routes => routes.get(service.name) ?? [])));
 }
 
 export function networksView(picture, requests) {
-  const used = groupBy(requests, route => route.network);
-  const others = [...used.keys()].filter(name => !picture.networks.some(network => network.name === name)).sort();
-  const networks = [...picture.networks, ...others.map(name => ({ name, subnets: [] }))];
-  if (networks.length === 0) return el('div', { class: 'card' }, 'None yet.');
-  return firstCards(networks, network => {
-    const services = picture.services.filter(service => service.networks.includes(network.id));
-    const talks = groupBy(used.get(network.name) ?? [], route => `${route.from} → ${route.to}`);
-    return el('div', { class: 'card', 'data-key': network.name },
-      el('div', { class: 'bar' },
-        el('h3', {}, network.name || 'node network'), el('span', { class: 'muted' }, network.subnets.join(' '))),
-      services.length > 0 && el('p', { class: 'muted' }, 'Services: ', services.map(service => service.name).join(', ')),
-      cutsIn(network, services, picture).map(fault => el('p', { class: 'bad' }, 'Cut by ', fault.words.slice(0, 120))),
-      [...talks.keys()].sort().slice(0, 12)
-        .map(talk => el('p', {}, talk, ': ', outcomes(talks.get(talk)), ' in the last 10 s')));
-  });
+  const byNetwork = groupBy(requests, route => route.network);
+  const local = [...byNetwork.keys()].filter(name => !picture.networks.some(network => network.name === name)).sort();
+  const networks = [...picture.networks, ...local.map(name => ({ name, subnets: [] }))];
+  if (networks.length === 0) return emptyListView();
+  return limitedCards(networks, network => networkCardView(picture, network, byNetwork.get(network.name) ?? []));
 }
 
-function firstCards(things, card) {
-  const left = things.length - mostCards;
-  return [things.slice(0, mostCards).map(card), left > 0 && el('p', { class: 'muted' }, `and ${left} more`)];
+function serviceCardView(board, picture, service, seconds) {
+  const total = service.replicas ?? service.tasks.filter(task => !task.isUnwanted).length;
+  const isJob = service.mode.includes('job');
+  const ready = service.tasks.filter(task => isJob ? task.state === 'complete' : task.look === 'running');
+  const counts = { count: ready.length, total };
+  const ports = service.ports.map(port => `${port.published}→${port.target}/${port.protocol} ${port.mode}`);
+  return el('div', { class: ['card', board.chosen === service.id && 'chosen'], 'data-key': service.id },
+    el('div', { class: 'bar' },
+      el('h3', {}, el('button', {
+        class: 'task', style: { '--hue': picture.hues.get(service.id) }, onclick: () => board.choose(service.id),
+      }, service.name)),
+      tag(ready.length >= total ? 'good' : 'warn',
+        isJob ? t('{count}/{total} complete', counts) : t('{count}/{total} running', counts)),
+      board.controls?.onService(service, picture)),
+    el('p', { class: 'muted secondary' }, [service.image, service.mode, ...ports.slice(0, 6)].join(' · ')),
+    service.update && serviceUpdateView(service.update, ready.filter(task => !task.isOld).length, total),
+    serviceRequestsView(seconds));
 }
 
-// The faults that come between machines which are on a network.
-function cutsIn(network, services, picture) {
+function networkCardView(picture, network, requests) {
+  const services = picture.services.filter(service => service.networks.includes(network.id));
+  const byPair = groupBy(requests, ({ from, to }) => `${from === 'outside' ? t('outside') : from} → ${to}`);
+  return el('div', { class: 'card', 'data-key': network.name },
+    el('div', { class: 'bar' },
+      el('h3', {}, network.name || t('node network')),
+      el('span', { class: 'muted' }, [...network.subnets, ...services.map(service => service.name)].join(' · '))),
+    faultsOnNetwork(network, services, picture)
+      .map(fault => el('p', { class: 'bad' }, t('Cut by {fault}', { fault: fault.words.slice(0, 120) }))),
+    [...byPair.keys()].sort().slice(0, 12)
+      .map(pair => el('p', {}, pair, ': ', requestOutcomesView(byPair.get(pair)), ' ', t('in the last 10 s'))));
+}
+
+function emptyListView(action) {
+  return el('p', { class: 'bar muted empty-list' }, t('None yet.'), action);
+}
+
+function limitedCards(items, cardView) {
+  const count = items.length - listCardLimit;
+  return [items.slice(0, listCardLimit).map(cardView), count > 0 && el('p', { class: 'muted' }, t('{count} more', { count }))];
+}
+
+// Returns the faults that separate nodes which are on a network.
+function faultsOnNetwork(network, services, picture) {
   const nodes = new Set(services.flatMap(service => service.tasks).filter(task => task.runs).map(task => task.node));
   return picture.faults.filter(fault => /^(cut|block|partition) |^block-port \S+ (4789(\/udp)?$|7946)/.test(fault.words)
     && fault.sides.every(side => network.ingress || side.some(id => nodes.has(id)))).slice(0, 6);
 }
 
-function updateProgress({ state, message }, done, wanted) {
-  if (state.endsWith('completed')) return el('p', { class: 'muted' }, message);
-  const words = `${state.replace('_', ' ')}: ${done} of ${wanted} tasks are up to date`;
-  return [el('p', { class: state.endsWith('paused') ? 'bad' : 'warn' }, words), gauge(done / wanted)];
+function serviceUpdateView({ state, message }, count, total) {
+  if (state.endsWith('completed')) return el('p', { class: 'muted' }, t(message));
+  const text = t('{state}: {count} of {total} tasks are up to date', { state: t(state.replace('_', ' ')), count, total });
+  return [
+    el('p', { class: state.endsWith('paused') ? 'bad' : 'warn' }, text),
+    el('div', { class: 'gauge' }, el('span', { style: { width: `${100 * count / total}%` } })),
+  ];
 }
 
-function outcomes(routes) {
+function requestOutcomesView(routes) {
   const groups = groupBy(routes, route => route.outcome);
-  return [...groups.keys()].sort().map((outcome, place) => [
-    place > 0 && ', ',
-    el('span', { class: outcome === 'answered' ? 'good' : 'bad' }, `${total(groups.get(outcome))} ${outcome}`),
+  return [...groups.keys()].sort().map((outcome, index) => [
+    index > 0 && ', ',
+    el('span', { class: outcome === 'answered' ? 'good' : 'bad' },
+      t(`{count} ${outcome}`, { count: sumOfRequests(groups.get(outcome)) })),
   ]);
 }
 
-function requestChart(seconds) {
-  const most = Math.max(...seconds.map(total));
+function serviceRequestsView(seconds) {
+  const totals = seconds.map(sumOfRequests);
+  const failures = seconds.map(routes => sumOfRequests(routes.filter(route => route.outcome !== 'answered')));
+  const peak = Math.max(...totals);
   const bars = (tone, counts) =>
-    el('path', { class: tone, d: counts.map((count, x) => `M${x + .5} ${most}v${-count}`).join('') });
-  return most > 0 && [
+    el('path', { class: tone, d: counts.map((count, x) => `M${x + .5} ${peak}v${-count}`).join('') });
+  return peak > 0 && [
     el('svg', {
-      class: 'spark', viewBox: `0 0 ${seconds.length} ${most}`, preserveAspectRatio: 'none', 'aria-hidden': true,
-    }, bars('good', seconds.map(total)), bars('bad', seconds.map(failing).map(total))),
-    el('p', { class: 'muted' }, 'Last minute: ', outcomes(seconds.flat())),
+      class: 'spark', viewBox: `0 0 ${seconds.length} ${peak}`, preserveAspectRatio: 'none', 'aria-hidden': true,
+    }, bars('good', totals), bars('bad', failures)),
+    el('p', { class: 'muted' }, t('Last minute:'), ' ', requestOutcomesView(seconds.flat())),
   ];
 }

@@ -1,64 +1,73 @@
-// The lines behind the machines: from the leader to its nodes, what is cut, and requests on their way.
+// The lines between nodes: from the leader to its nodes, cut connections, and the routes of requests.
 import { byId, el, patch } from './dom.js';
-import { roomyLimit } from './machines.js';
+import { nodeCardLimit } from './machines.js';
 
-const mostFlows = 60;
-let flown = { at: 0, way: 0 };
+const requestWireLimit = 60;
+let wireDashes = { at: 0, offset: 0 };
 
 export function drawWires(picture, requests, at) {
-  const places = new Map([...byId('truth').querySelectorAll('[data-place]')].map(own => [own.dataset.place, own]));
+  const places = new Map([...byId('truth').querySelectorAll('[data-place]')].map(place => [place.dataset.place, place]));
   const frame = byId('stage').getBoundingClientRect();
+  // A manager's view may have taken the place of the stage.
+  if (frame.width === 0 || !places.has('')) return;
   const outside = places.get('').getBoundingClientRect();
-  const isDense = picture.machines.length > roomyLimit;
+  const isDense = picture.machines.length > nodeCardLimit;
   const middle = outside.y + outside.height / 2 - frame.y;
 
-  // A wire leaves its machine towards the gap between managers and workers, on the side of its other end.
-  // Among tiles there is no such way, and it goes straight across them.
-  function plug(id, other, shift) {
+  // A wire leaves its node towards the gap between managers and workers, on the side of its other end.
+  // Among tiles, it goes straight across.
+  function endpoint(id, otherID, shift) {
     if (id === '') return [outside.right - frame.x, middle];
-    const [box, far] = [id, other].map(own => places.get(own).getBoundingClientRect());
+    const box = places.get(id).getBoundingClientRect();
     if (isDense) return [box.right - 12 - frame.x, box.bottom - 8 - frame.y];
-    const x = box.x + box.width * (.5 + .4 * (far.x - box.x) / frame.width + shift);
-    return [x - frame.x, (box.y < outside.y ? box.bottom : box.y) - frame.y];
-  }
-  function wire(from, to, look, shift) {
-    if (!places.has(from) || !places.has(to)) return null;
-    const [[x1, y1], [x2, y2]] = [plug(from, to, shift), plug(to, from, shift)];
-    const d = `M${x1} ${y1}${isDense ? 'L' : `C${x1} ${middle} ${x2} ${middle} `}${x2} ${y2}`;
-    return el('path', { 'data-key': `${from} ${to} ${look}`, class: look, d });
+    const distance = places.get(otherID).getBoundingClientRect().x - box.x;
+    const x = box.x + box.width * (.5 + .3 * distance / frame.width + shift);
+    return [x - frame.x, (box.y < outside.y ? box.bottom + 1 : box.y - 1) - frame.y];
   }
 
-  const paths = [
-    links(picture).map(([from, to, isCut]) => wire(from, to, isCut && 'severed', -.05)),
-    flows(requests).map(([from, to, fails]) => wire(from, to, fails ? 'flow bad' : 'flow good', .05)),
-  ];
-  patch(byId('wires'), paths);
-  // The dashes move a little whenever time has: an animation would keep the browser busy sixty times a second.
-  if (at !== flown.at && !isDense) flown = { at, way: (flown.way + 4) % 16 };
-  byId('wires').style.setProperty('--flown', -flown.way);
+  function wireView({ from, to }, classes, shift) {
+    if (!places.has(from) || !places.has(to)) return null;
+    const [x1, y1] = endpoint(from, to, shift);
+    const [x2, y2] = endpoint(to, from, -shift);
+    // The last few pixels are straight, so that the arrowhead lies on the line.
+    const stem = Math.sign(middle - y2) * Math.min(9, Math.abs(middle - y2));
+    const d = `M${x1} ${y1}${isDense ? '' : `C${x1} ${middle} ${x2} ${middle} ${x2} ${y2 + stem}`}L${x2} ${y2}`;
+    return el('path', { 'data-key': `${from} ${to} ${classes}`, class: classes, d });
+  }
+
+  const legs = requestWires(requests);
+  patch(byId('wire-paths'),
+    connectionWires(picture).map(wire => wireView(wire, wire.isCut ? 'severed' : 'session', 0)),
+    legs.map(wire => wireView(wire, wire.fails ? 'flow bad' : 'flow good', .12)));
+  // The dashes move only when the time does. An animation would keep the browser busy sixty times a second.
+  if (at !== wireDashes.at && !isDense) wireDashes = { at, offset: (wireDashes.offset + 4) % 16 };
+  byId('wires').style.setProperty('--dash-offset', -wireDashes.offset);
   byId('wires').classList.toggle('across', isDense);
+  byId('stage').classList.toggle('has-visitors', legs.some(leg => leg.from === ''));
 }
 
-function links(picture) {
-  const machines = picture.machines.filter(own => own.up && (own.isManager || picture.machines.length <= roomyLimit));
-  return machines.flatMap((one, place) => machines.slice(place + 1).flatMap(other => {
-    const isLed = [one, other].includes(picture.leader) && one.member && other.member;
-    const ports = ['4789/udp', ...one.isManager || other.isManager ? ['2377/tcp'] : []];
+// The wall of a partition stands for all connections that it cuts, so they get no wires.
+function connectionWires(picture) {
+  const machines = picture.machines.filter(node => node.up && (node.isManager || picture.machines.length <= nodeCardLimit));
+  return machines.flatMap((one, index) => machines.slice(index + 1).flatMap(other => {
+    if (picture.partition?.sides.every(side => side.includes(one.id) || side.includes(other.id))) return [];
+    const isSession = [one, other].includes(picture.leader) && one.member && other.member;
+    const ports = one.isManager || other.isManager ? ['4789/udp', '2377/tcp'] : ['4789/udp'];
     const isCut = ports.some(port => picture.isSevered(one.id, other.id, port));
-    return isLed || isCut ? [[one.id, other.id, isCut]] : [];
+    return isSession || isCut ? [{ from: one.id, to: other.id, isCut }] : [];
   }));
 }
 
-// The legs that requests took. A failure shows on the last leg: so far they had come.
-function flows(requests) {
+// Returns the legs that requests took. A failure shows on the last leg of its route.
+function requestWires(requests) {
   const legs = new Map();
   for (const { fromNode, via, toNode, outcome } of requests) {
     const stops = [...new Set([fromNode, ...[via, toNode].filter(Boolean)])];
-    stops.slice(1).forEach((to, place) => {
-      const key = `${stops[place]} ${to}`;
-      const fails = outcome !== 'answered' && place === stops.length - 2;
-      legs.set(key, [stops[place], to, fails || Boolean(legs.get(key)?.[2])]);
+    stops.slice(1).forEach((to, index) => {
+      const key = `${stops[index]} ${to}`;
+      const fails = outcome !== 'answered' && index === stops.length - 2;
+      legs.set(key, { from: stops[index], to, fails: fails || Boolean(legs.get(key)?.fails) });
     });
   }
-  return [...legs.keys()].sort().map(key => legs.get(key)).sort((a, b) => b[2] - a[2]).slice(0, mostFlows);
+  return [...legs.keys()].sort().map(key => legs.get(key)).sort((a, b) => b.fails - a.fails).slice(0, requestWireLimit);
 }
