@@ -24,11 +24,11 @@ class Failures(Stage):
         self.shows("#standing", "manager1 is the leader")
         with self.page.expect_request("**/run"):
             self.click("Send requests to web")
-        self.click("Kill manager1")
+        self.choose("Actions for manager1", "Kill")
         self.shows("#command", "swarmlab chaos --name own kill manager1")
         self.shows("#standing", "No working leader")
         self.shows("#services", "5/6 running")
-        self.click("+10s ahead")
+        self.choose("More time controls", "Advance 10 seconds")
         self.shows("#networks", re.compile(r"outside → web: \d+ answered, \d+ unanswered"))
         self.advance("3m")
         self.shows("#standing", re.compile("manager[23] is the leader"))
@@ -39,7 +39,7 @@ class Failures(Stage):
         self.shows("#why", re.compile("is killed.*asks for votes.*wins the.*marks manager1 Down.*places.*runs on"))
 
         self.click("Stop requests to web")
-        self.click("Restart manager1")
+        self.choose("Actions for manager1", "Restart")
         expect(self.page.locator("#truth .dead")).to_have_count(0)
         self.advance("2m")
         expect(self.page.locator("#truth .bad")).to_have_count(0)
@@ -48,7 +48,7 @@ class Failures(Stage):
 
     def test_the_page_explains_a_dead_node_and_continues_from_before_its_death(self):
         self.advance("10s")
-        self.click("Kill worker1")
+        self.choose("Actions for worker1", "Kill")
         self.advance("1m")
         self.page.get_by_role("button", name="worker1", exact=True).click()
         self.click("What would help?")
@@ -72,7 +72,7 @@ class Failures(Stage):
         self.page.mouse.move(bottom["x"] - 5, bottom["y"] + 50, steps=4)
         self.page.mouse.up()
         self.shows("#networks", "Cut by partition manager1 worker1 | manager2 manager3 worker2 worker3")
-        expect(self.page.locator("#wires .severed")).to_have_count(8)
+        expect(self.page.locator("#truth [data-side=A] h3")).to_have_text(["manager1", "worker1"])
         shown = shlex.split(self.page.locator("#command code").inner_text())
         self.advance("3m")
         self.page.get_by_label("As seen by").select_option("manager1")
@@ -89,7 +89,7 @@ class Failures(Stage):
     def test_the_keyboard_partitions_and_scrubs_and_keeps_its_place(self):
         for name in ("Partition…", "worker2", "Split"):
             self.page.get_by_role("button", name=name, exact=True).press("Enter")
-        self.shows("#truth [data-place=worker2]", "side A")
+        self.shows("#truth [data-side=A]", "worker2")
         node = self.page.get_by_role("button", name="worker2", exact=True)
         node.press("Enter")
         expect(self.page.locator("#why")).to_be_focused()
@@ -103,10 +103,37 @@ class Failures(Stage):
         self.click("Now")
         self.shows("#services", "web")
 
+    def test_a_menu_survives_a_redraw_and_works_with_the_keyboard(self):
+        button = self.page.get_by_role("button", name="Actions for worker1")
+        button.click()
+        self.lab.verb("chaos", "kill", "worker2")
+        self.shows("#why", "worker2 is killed")
+        expect(self.page.get_by_role("menu")).to_be_visible()
+        button.click()
+        expect(self.page.get_by_role("menu")).to_be_hidden()
+        for key in ("Enter", "Escape", "Enter", "ArrowDown", "ArrowDown", "Enter"):
+            self.page.keyboard.press(key)
+        self.shows("#truth [data-place=worker1]", "cut off")
+        expect(button).to_be_focused()
+
+    def test_labels_and_events_follow_the_language_across_a_reload(self):
+        for fault in (["kill", "leader"], ["partition", "worker1 | manager2 manager3"], ["heal", "all"]):
+            self.lab.verb("chaos", *fault)
+            self.advance("1m")
+        self.docker(*"service update -d --env-add A=1 web".split(), node="manager2")
+        self.advance("2m")
+        self.click("한국어")
+        self.shows("#why", "업데이트 작업이 끝났습니다")
+        expect(self.page.locator("#why li").filter(has_not_text=re.compile("[가-힣]"))).to_have_count(0)
+        self.page.reload()
+        self.shows("#services", "6/6 실행 중")
+        self.click("English")
+        self.shows("#toolbar", "As seen by")
+
     def test_a_step_goes_to_the_next_thing_that_happens(self):
         self.click("Step")
         self.shows("#command", "No event is due")
-        self.click("Cut worker1")
+        self.choose("Actions for worker1", "Cut")
         self.shows("#why", "is disconnected from the network")
         self.click("Step")
         self.shows("#why li:first-child", "marks worker1 Down")

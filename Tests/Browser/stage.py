@@ -4,6 +4,7 @@ import atexit
 import functools
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import unittest
@@ -61,8 +62,8 @@ class Stage(unittest.TestCase):
         address = address or self.address
         page = self.new_page((address, address.rsplit("/", 2)[0] + "/dashboard"), **options)
         page.goto(address)
-        expect(page.locator("#why")).to_contain_text("What happened")
-        expect(page.locator("#why")).not_to_contain_text("Replaying")
+        expect(page.locator("#why-title")).to_be_attached()
+        expect(page.locator("#why")).not_to_contain_text(re.compile("Replaying|불러오는 중"))
         return page
 
     def new_page(self, own, **options):
@@ -81,6 +82,11 @@ class Stage(unittest.TestCase):
     def click(self, name):
         """Clicks the first button that a screen reader calls so."""
         self.page.get_by_role("button", name=name, exact=True).first.click()
+
+    def choose(self, menu, item):
+        """Opens a menu and chooses one of its items."""
+        self.click(menu)
+        self.page.get_by_role("menuitem", name=item, exact=True).click()
 
     def shows(self, selector, text):
         """Waits until a part of the page has a text in it."""

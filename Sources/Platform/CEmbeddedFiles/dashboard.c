@@ -38,6 +38,12 @@ static const EmbeddedFile dashboard[] = {
 {"dom.js", (Text){
 #embed "../../Server/Dashboard/Files/dom.js"
 , 0}},
+{"event-text.js", (Text){
+#embed "../../Server/Dashboard/Files/event-text.js"
+, 0}},
+{"experiment.css", (Text){
+#embed "../../Server/Dashboard/Files/experiment.css"
+, 0}},
 {"file-editor.js", (Text){
 #embed "../../Server/Dashboard/Files/file-editor.js"
 , 0}},
@@ -49,6 +55,12 @@ static const EmbeddedFile dashboard[] = {
 , 0}},
 {"join.js", (Text){
 #embed "../../Server/Dashboard/Files/join.js"
+, 0}},
+{"korean-board.js", (Text){
+#embed "../../Server/Dashboard/Files/korean-board.js"
+, 0}},
+{"korean-events.js", (Text){
+#embed "../../Server/Dashboard/Files/korean-events.js"
 , 0}},
 {"language.js", (Text){
 #embed "../../Server/Dashboard/Files/language.js"
@@ -109,6 +121,9 @@ static const EmbeddedFile dashboard[] = {
 , 0}},
 {"student.css", (Text){
 #embed "../../Server/Dashboard/Files/student.css"
+, 0}},
+{"task-chips.js", (Text){
+#embed "../../Server/Dashboard/Files/task-chips.js"
 , 0}},
 {"teacher.js", (Text){
 #embed "../../Server/Dashboard/Files/teacher.js"

@@ -4,11 +4,15 @@ import { loadSetting, saveSetting } from './settings.js';
 const languageStorageKey = 'swarmlab-language';
 const koreanTranslations = new Map();
 const languageListeners = [];
+let isLanguageChosen = loadSetting(languageStorageKey) !== null;
 let currentLanguage = initialLanguage();
 document.documentElement.lang = currentLanguage;
 
 // Returns 'en' or 'ko'.
 export const language = () => currentLanguage;
+
+// Whether the language was chosen, rather than taken from the browser.
+export const hasChosenLanguage = () => isLanguageChosen;
 
 // Translates a label and fills in its placeholders: t('Kill {node}', { node: 'worker1' }).
 export function t(english, values = {}) {
@@ -25,6 +29,7 @@ export function onLanguageChange(listener) {
 }
 
 export function setLanguage(code) {
+  isLanguageChosen = true;
   if (code === currentLanguage) return;
   currentLanguage = code;
   document.documentElement.lang = code;

@@ -20,7 +20,7 @@ const problemDuration = 60_000;
 
 class Dashboard {
   board = new Board();
-  desk = new Desk(byId('desk'), () => this.lessons.restart());
+  desk = new Desk(byId('desk'), request => this.lessons.restart(request));
   lessons = new LessonPicker(this.desk);
   controls = new Controls(this.board, this.desk);
   #nodes = new Map();
@@ -84,7 +84,8 @@ class Dashboard {
 
   async #begin(scene) {
     const { board } = this;
-    const film = board.film = new Film([scene]);
+    const film = new Film([scene]);
+    board.film = film;
     this.#nodes.clear();
     this.#tellDesk(scene);
     patch(byId('notice'));
