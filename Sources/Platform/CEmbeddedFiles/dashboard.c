@@ -62,6 +62,9 @@ static const EmbeddedFile dashboard[] = {
 {"korean-events.js", (Text){
 #embed "../../Server/Dashboard/Files/korean-events.js"
 , 0}},
+{"korean-student.js", (Text){
+#embed "../../Server/Dashboard/Files/korean-student.js"
+, 0}},
 {"language.js", (Text){
 #embed "../../Server/Dashboard/Files/language.js"
 , 0}},
@@ -118,6 +121,9 @@ static const EmbeddedFile dashboard[] = {
 , 0}},
 {"stage.css", (Text){
 #embed "../../Server/Dashboard/Files/stage.css"
+, 0}},
+{"student-bar.js", (Text){
+#embed "../../Server/Dashboard/Files/student-bar.js"
 , 0}},
 {"student.css", (Text){
 #embed "../../Server/Dashboard/Files/student.css"

@@ -2,7 +2,6 @@ import ClusterControl
 import EngineTypes
 import LabFiles
 import LabStore
-import LiveBackend
 import OSSupport
 import SimBase
 
@@ -15,9 +14,11 @@ package struct StudentResults: Equatable, Sendable {
     /// Whether the exercise's check has ever passed.
     package var isPassed: Bool = false
     package var checkCount: Int = 0
-    /// Whether the student ran the solution before passing the check.
+    /// Whether the student opened or ran the solution before passing the check.
     package var usedSolution: Bool = false
-    /// The hints for the goals that were not met when the exercise was last checked. Empty if that check passed.
+    /// How many of the exercise's hints the student revealed before passing the check.
+    package var hintCount: Int = 0
+    /// The messages for the goals that were not met when the exercise was last checked. Empty if that check passed.
     package var failure: String = ""
 
     package var result: String {
@@ -38,6 +39,10 @@ package struct StudentResults: Equatable, Sendable {
   package var activeAt: Int64?
   /// The exercises of all lessons that the student has started.
   package var exercises: [ExerciseResult] = []
+  /// The first answer to each prediction and quiz, in all lessons.
+  package private(set) var answers: [StudentAnswer] = []
+  /// Whether the student chose Korean rather than English; nil if the student has not chosen.
+  package var prefersKorean: Bool?
   /// Whether earlier results were lost because both the file and its copy were unreadable.
   package private(set) var isIncomplete: Bool = false
   /// Messages about crashes, corruption and data loss in the student's current lab.
@@ -55,8 +60,10 @@ package struct StudentResults: Equatable, Sendable {
 
   /// Writes an empty results file for a new student. A missing file then always means that the student's results were
   /// lost.
-  package static func createEmptyResultsFile(for folder: LabFolder) throws(LabError) {
-    try resultsFile(of: folder).write(StudentResults().stored)
+  package static func createEmptyResultsFile(for folder: LabFolder, prefersKorean: Bool? = nil) throws(LabError) {
+    var results = StudentResults()
+    results.prefersKorean = prefersKorean
+    try resultsFile(of: folder).write(results.stored)
   }
 
   private init() {}
@@ -77,11 +84,13 @@ package struct StudentResults: Equatable, Sendable {
     lastCommand = stored["lastCommand"].string ?? ""
     failingExercise = stored["failingExercise"].string ?? ""
     activeAt = stored["activeAt"].int
+    prefersKorean = stored["prefersKorean"].bool
+    answers = (stored["answers"].array ?? []).map(StudentAnswer.init(json:))
     exercises = (stored["exercises"].array ?? []).map {
       ExerciseResult(
         lesson: $0["lesson"].string ?? "", name: $0["name"].string ?? "", isPassed: $0["result"] == "passed",
         checkCount: Int($0["checks"].int ?? 0), usedSolution: $0["usedSolution"] == true,
-        failure: $0["failure"].string ?? "")
+        hintCount: Int($0["hints"].int ?? 0), failure: $0["failure"].string ?? "")
     }
   }
 
@@ -106,13 +115,14 @@ package struct StudentResults: Equatable, Sendable {
       [
         "lesson": .string(exercise.lesson), "name": .string(exercise.name), "result": .string(exercise.result),
         "checks": .int(Int64(exercise.checkCount)), "usedSolution": .bool(exercise.usedSolution),
-        "failure": .string(exercise.failure),
+        "failure": .string(exercise.failure), "hints": .int(Int64(exercise.hintCount)),
       ]
     }
     return [
       "lessonID": .string(lessonID), "lesson": .string(lesson), "section": .string(section),
       "lastCommand": .string(lastCommand), "failingExercise": .string(failingExercise),
       "activeAt": activeAt.map(JSON.int) ?? .null, "exercises": .array(exercises),
+      "answers": .array(answers.map(\.json)), "prefersKorean": prefersKorean.map(JSON.bool) ?? .null,
     ]
   }
 
@@ -138,6 +148,7 @@ package struct StudentResults: Equatable, Sendable {
     if isWhole, results == before { return }
     let isMinor =
       results.exercises == before.exercises && results.notices == before.notices && results.lessonID == before.lessonID
+      && results.answers == before.answers
     try file.write(results.stored, durable: !isWhole || !isMinor)
   }
 
@@ -167,7 +178,26 @@ package struct StudentResults: Equatable, Sendable {
     for check in lesson.document.checks { updateResult(exercise: check.name) { _ in } }
   }
 
-  mutating func recordCheckResult(_ checkResult: ExerciseCheckResult) {
+  /// Records that the student chose to read this version of the lesson. Later lessons start in its language.
+  package mutating func recordLanguageChoice(_ lesson: Lesson) {
+    lessonID = lesson.id
+    prefersKorean = lesson.isKorean
+  }
+
+  /// Records the answer to a prediction or quiz, unless the student has answered it before.
+  mutating func recordAnswer(question: String, choices: [Int], text: String) {
+    if answers.contains(where: { $0.lesson == lesson && $0.question == question }) { return }
+    answers.append(StudentAnswer(lesson: lesson, question: question, choices: choices, text: text))
+  }
+
+  /// Records that the student has revealed the first `count` hints of an exercise.
+  mutating func recordHintUse(forExercise name: String, count: Int) {
+    updateResult(exercise: name) { if !$0.isPassed { $0.hintCount = max($0.hintCount, count) } }
+  }
+
+  /// Records the result of a check. An automatic check that fails does not count as an attempt.
+  mutating func recordCheckResult(_ checkResult: ExerciseCheckResult, isAutomatic: Bool = false) {
+    if isAutomatic, !checkResult.isPassed { return }
     if !checkResult.isPassed {
       failingExercise = checkResult.name
     } else if failingExercise == checkResult.name {
@@ -188,30 +218,5 @@ package struct StudentResults: Equatable, Sendable {
     let known = exercises.firstIndex { $0.lesson == lesson && $0.name == name }
     if known == nil { exercises.append(ExerciseResult(lesson: lesson, name: name)) }
     change(&exercises[known ?? exercises.count - 1])
-  }
-}
-
-extension LiveLabSession {
-  /// The index of the student's next command, file or check.
-  private var nextItem: Int {
-    items.indices.dropFirst(position).first { index in
-      switch items[index] {
-      case .command, .file, .check: true
-      case .solution, .wrong: false
-      }
-    } ?? items.count
-  }
-
-  /// Updates the student's results file. Does nothing unless the lab belongs to a student in a class.
-  func updateStudentResults(_ change: (inout StudentResults) -> Void) {
-    guard backend.plan.isConfined else { return }
-    let next = nextItem
-    do {
-      try StudentResults.updateStoredResults(in: backend.folder) {
-        $0.activeAt = SystemTimeSource.system.date().unixNanoseconds / 1_000_000_000
-        $0.section = lesson?.document.sections.last { $0.firstItem <= next }?.title ?? ""
-        change(&$0)
-      }
-    } catch { CurrentProcess.log("the results could not be stored: \(error)") }
   }
 }
