@@ -24,6 +24,8 @@ public struct TimelineRecorder: Sendable {
   private var fleetMark: Int
   private var roster = SwarmMembershipCache()
   private var tally = RequestOutageTracker()
+  /// The recorder of timers and messages; nil unless somebody has asked for them.
+  private var protocolRecorder: ProtocolRecorder?
 
   /// The timeline frame that is currently being recorded and has not been finished yet.
   private var open: TimelineFrame?
@@ -81,6 +83,18 @@ public struct TimelineRecorder: Sendable {
     return takeFrames()
   }
 
+  // MARK: Timers and messages
+
+  /// Starts or stops recording the timers and messages of Raft and of the agents.
+  public mutating func setRecordsProtocol(_ isOn: Bool, in world: World) {
+    protocolRecorder = isOn ? protocolRecorder ?? ProtocolRecorder(world, roster: roster) : nil
+  }
+
+  /// Removes and returns the recorded timers and messages, thinned out to about `limit` records.
+  public mutating func takeProtocolSegments(at now: Instant, limit: Int) -> [ProtocolSegment] {
+    protocolRecorder?.takeSegments(at: now, limit: limit) ?? []
+  }
+
   // MARK: Recording
 
   /// Runs the simulation until `limit` or for at most `events` events, and records the changes after each event.
@@ -90,6 +104,8 @@ public struct TimelineRecorder: Sendable {
       if let since = open?.since, min(world.nextEventAt ?? limit, limit) > since + TimelineRecorder.frameLength {
         finishFrame(in: world)
       }
+      if protocolRecorder != nil { world.sentMessages = [] }
+      defer { world.sentMessages = nil }
       if world.run(until: limit, atMost: 1) == 0 { return handled }
       recordChanges(in: world)
     }
@@ -98,6 +114,8 @@ public struct TimelineRecorder: Sendable {
 
   /// Passes an input to the world, and records its effects.
   public mutating func acceptInput(_ input: SimulationInput, into world: inout World) {
+    if protocolRecorder != nil { world.sentMessages = [] }
+    defer { world.sentMessages = nil }
     world.acceptInput(input)
     recordChanges(in: world)
   }
@@ -106,6 +124,7 @@ public struct TimelineRecorder: Sendable {
   /// none appears within a minute. The method finds out by running a copy of the simulation.
   public func eventsUntilNextTimelineMarker(in world: World) -> Int? {
     var scout = self
+    scout.protocolRecorder = nil
     var future = world
     _ = scout.finishAndTakeFrames(of: future)
     for count in 1...TimelineRecorder.longestStep {
@@ -121,8 +140,10 @@ public struct TimelineRecorder: Sendable {
       faults = world.faults.active
       fleetMark = world.fleetRevision
       updateAllMachineRows(in: world)
+      protocolRecorder?.recordAllMachines(in: world, roster: roster)
     } else if let host = world.touchedHost, host != world.laptop, world.machineExists(host) {
       recordMachineChanges(at: host, in: world)
+      protocolRecorder?.recordEvent(at: host, in: world, roster: roster)
     }
     for case .requestEnded(let exchange) in world.trafficObservations {
       recordTimelineEvents(tally.recordRequest(exchange, in: world, stores: stores), at: world.now)
@@ -174,6 +195,7 @@ public struct TimelineRecorder: Sendable {
     for var happening in timelineEvents {
       happening.at = now
       open?.happenings.append(happening)
+      if happening.kind != .detail { protocolRecorder?.lastTimelineEventTime = now }
     }
   }
 

@@ -293,6 +293,12 @@ public struct World: Sendable {
   /// Returns whether a node's processes are suspended.
   public func isFrozen(_ host: HostID) -> Bool { nodeSlots[host].isFrozen }
 
+  /// A log of the messages between nodes. It is nil unless an observer sets it, and has no effect on the simulation.
+  public var sentMessages: [SimNetwork<InterNodeMessage>.SentMessage]? {
+    get { network.sentMessages }
+    set { network.sentMessages = newValue }
+  }
+
   // MARK: Running
 
   /// Accepts an external input at the current virtual time.

@@ -26,6 +26,15 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     }
   }
 
+  /// A message that a host has handed to the network.
+  public struct SentMessage: Sendable {
+    public let message: Message
+    public let sender: HostID
+    public let recipient: HostID
+    /// When the message is due at the recipient; nil if the link is blocked or the recipient's end is closed.
+    public let arrival: Instant?
+  }
+
   /// A network event and the time at which the simulation must deliver it.
   public typealias ScheduledEvent = (event: NetworkEvent, at: Instant)
 
@@ -42,6 +51,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   /// The IP addresses that all hosts share when they run as processes on one machine. Nil if each host is a separate
   /// machine.
   public var sharedAddresses: [String]?
+  /// A log of sent messages for an observer. It is nil, and nothing is logged, unless the observer sets it.
+  public var sentMessages: [SentMessage]?
 
   /// The network events that have not yet been added to the simulation's event queue. After each call into the network,
   /// the simulation takes these events and clears the list.
@@ -137,6 +148,17 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     SimNetwork.sendOrQueue(
       message, on: id, connection: &connections[existing: id], from: host, connectivity: &connectivity,
       transport: &transport, at: now)
+    if sentMessages != nil { logSentMessage(message, on: connections[existing: id], from: host) }
+  }
+
+  private mutating func logSentMessage(_ message: Message, on connection: Connection, from host: HostID) {
+    let sender: ConnectionEnd = connection[connection.dialler.host == host]
+    let recipient: ConnectionEnd = connection[connection.dialler.host != host]
+    let isBlocked: Bool = recipient.isClosed || !connectivity.allowsTraffic(connection)
+    // A message that only waits for room in the send window has no arrival time yet.
+    guard !sender.isClosed, isBlocked || sender.waiting.isEmpty else { return }
+    let arrival: Instant? = isBlocked ? nil : sender.lastArrival
+    sentMessages?.append(SentMessage(message: message, sender: host, recipient: recipient.host, arrival: arrival))
   }
 
   private static func sendOrQueue(

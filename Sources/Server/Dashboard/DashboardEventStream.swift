@@ -11,6 +11,8 @@ import Timeline
 final class DashboardEventStream {
   private unowned let server: any DashboardServerDelegate
   private var viewers: [HTTPConnection] = []
+  /// The viewers that also get timers and messages, which are recorded only while there is such a viewer.
+  private var protocolViewers: [HTTPConnection] = []
   private var timer: Scheduled<Void>?
   private var lastSentClock = JSON.null
   private var lastClockSendTime: NIODeadline = .now()
@@ -20,11 +22,12 @@ final class DashboardEventStream {
   private static let updateInterval = TimeAmount.milliseconds(100)
   /// The maximum number of frames in one update. `clock advance` produces frames faster than a browser handles them.
   private static let framesPerUpdate = 100
+  private static let protocolRecordsPerUpdate: Int = 4_000
 
   init(_ server: any DashboardServerDelegate) { self.server = server }
 
   /// Adds a viewer, sends it a snapshot of the lab's current state, and streams changes from then on.
-  func addViewer(_ viewer: HTTPConnection) {
+  func addViewer(_ viewer: HTTPConnection, includingProtocol: Bool = false) {
     server.processPendingWork()
     sendUpdates()
     let lab: JSON = ["name": .string(server.plan.name), "seed": .string(String(server.plan.seed))]
@@ -37,6 +40,12 @@ final class DashboardEventStream {
         + encodeServerSentEvent(named: "scene", data: server.world.fullTimelineFrame().json)
         + encodeServerSentEvent(named: "clock", data: clock)
     )
+    if includingProtocol {
+      protocolViewers.append(viewer)
+      // A new recorder reports the current timers even if the clock is paused.
+      server.world.setRecordsProtocol(false)
+      server.world.setRecordsProtocol(true)
+    }
     if timer == nil { sendUpdatesAndScheduleNext() }
   }
 
@@ -46,18 +55,23 @@ final class DashboardEventStream {
     let news =
       encodeServerSentEvent(named: "scene", data: server.world.fullTimelineFrame().json)
       + encodeServerSentEvent(named: "clock", data: clock)
+    server.world.setRecordsProtocol(!protocolViewers.isEmpty)
     for viewer in viewers { viewer.sendChunk(news) }
   }
 
   /// Removes a disconnected viewer.
   func removeViewer(_ viewer: HTTPConnection) {
     viewers.removeAll { $0 === viewer }
+    protocolViewers.removeAll { $0 === viewer }
+    if protocolViewers.isEmpty { server.world.setRecordsProtocol(false) }
     guard viewers.isEmpty else { return }
     timer.take()?.cancel()
     server.world.stopRecordingTimeline()
   }
 
   private func sendUpdatesAndScheduleNext() {
+    // An idle lab's clock moves only at its events, which is too seldom for an animation.
+    if !protocolViewers.isEmpty { server.processPendingWork() }
     let began = NIODeadline.now()
     sendUpdates()
     if viewers.isEmpty { return }
@@ -67,6 +81,10 @@ final class DashboardEventStream {
   }
 
   private func sendUpdates() {
+    for segment in server.world.takeProtocolSegments(limit: Self.protocolRecordsPerUpdate) {
+      let event: [UInt8] = encodeServerSentEvent(named: "protocol", data: segment.json)
+      for viewer in protocolViewers { viewer.sendChunk(event) }
+    }
     let frames = server.world.takeAllFrames().mergingFrames(toAtMost: DashboardEventStream.framesPerUpdate)
     var news = frames.flatMap { encodeServerSentEvent(named: "frame", data: $0.json) }
     if clock != lastSentClock || .now() - lastClockSendTime > Self.keepAliveInterval {

@@ -13,8 +13,10 @@ public struct ReconstructedTimeline {
   public let remarks: [String]
 
   /// Reconstructs the timeline of the lab at `path` by replaying its journal up to `instant`. If `instant` is nil, the
-  /// virtual time in the lab's state file is used.
-  public init(_ path: String, reaching instant: Instant?, report: @escaping (String) -> Void) throws(LabError) {
+  /// virtual time in the lab's state file is used. `includingProtocol` adds the timers and messages.
+  public init(_ path: String, reaching instant: Instant?, includingProtocol: Bool, report: @escaping (String) -> Void)
+    throws(LabError)
+  {
     let folder = try LabHistorySinceBoot.findLabFolder(of: path)
     let plan = try LabConfiguration.read(folder + "/lab.json")
     StudentLimits.limitProcessResources(for: plan)
@@ -22,6 +24,7 @@ public struct ReconstructedTimeline {
     let reached = instant ?? ReconstructedTimeline.persistedVirtualTime(in: folder, plan: plan)
     let past = try LabHistorySinceBoot(folder, plan)
     var film = TimelineRecording(initialFrame: past.world.fullTimelineFrame())
+    past.world.setRecordsProtocol(includingProtocol)
     let replay = JournalReplayer(world: past.world, build: past.journal.header.build, report: report) {
       for frame in past.world.takeCompletedFrames() { film.append(frame) }
     }
@@ -46,6 +49,10 @@ public struct ReconstructedTimeline {
       $0.field("until", JSON.of(past.world.now()))
       $0.field("remarks", remarks)
       $0.field("frames") { $0.array(film.all) { $0.writeValue($1.json) } }
+      if includingProtocol {
+        let segments: [ProtocolSegment] = past.world.takeProtocolSegments(limit: ProtocolSegment.historyRecordLimit)
+        $0.field("protocol") { $0.array(segments) { $0.writeValue($1.json) } }
+      }
     }
     json = writer.bytes
     self.remarks = remarks

@@ -18,14 +18,14 @@ import SimBase
 final class TimelineHistoryEndpoint {
   private let folder: String
   private let loop: any EventLoop
-  private var queue: [(asker: HTTPConnection, until: Instant)] = []
+  private var queue: [(asker: HTTPConnection, options: [String])] = []
   private var running: (asker: HTTPConnection, child: pid_t)?
 
   init(folder: String, loop: any EventLoop) { (self.folder, self.loop) = (folder, loop) }
 
   /// Queues a client's request for the lab's timeline up to an instant.
-  func sendHistory(to client: HTTPConnection, until: Instant) {
-    queue.append((client, until))
+  func sendHistory(to client: HTTPConnection, until: Instant, includingProtocol: Bool = false) {
+    queue.append((client, ["--reach", String(until.nanoseconds)] + (includingProtocol ? ["--protocol"] : [])))
     startNextHistoryRequest()
   }
 
@@ -43,17 +43,17 @@ final class TimelineHistoryEndpoint {
 
   private func startNextHistoryRequest() {
     while running == nil, !queue.isEmpty {
-      let (asker, until) = queue.removeFirst()
-      do throws(LabError) { try startReportProcess(for: asker, until: until) } catch {
+      let (asker, options) = queue.removeFirst()
+      do throws(LabError) { try startReportProcess(for: asker, options: options) } catch {
         asker.sendErrorAndClose(status: 500, message: error.description)
       }
     }
   }
 
-  private func startReportProcess(for client: HTTPConnection, until: Instant) throws(LabError) {
+  private func startReportProcess(for client: HTTPConnection, options: [String]) throws(LabError) {
     let (reading, writing) = try ChildProcess.makePipe()
     defer { close(writing) }
-    let arguments = ["swarmlab", "report", "--json", "--from", folder, "--reach", String(until.nanoseconds)]
+    let arguments = ["swarmlab", "report", "--json", "--from", folder] + options
     do throws(LabError) {
       running = (
         client,

@@ -26,6 +26,15 @@ extension RaftNode {
   /// Source: moby/swarmkit `manager/state/raft/raft.go` (`lostQuorumTimeout`).
   public var hasLostQuorum: Bool { ticksWithoutLeader > config.electionTicks }
 
+  /// When this member starts an election unless it hears from a leader first; nil if it leads or may not campaign.
+  public var electionDeadline: Instant? {
+    guard role != .leader, isPromotable else { return nil }
+    return nextTick + config.tick * Int64(max(0, electionTimeoutTicks - electionElapsedTicks - 1))
+  }
+
+  /// The number of votes that this member has counted as a candidate in the current term.
+  public var grantedVoteCount: Int { votes.count { $0.isGranted } }
+
   /// The member list as of the last applied entry.
   public var members: RaftMembership<Payload> { membership }
 

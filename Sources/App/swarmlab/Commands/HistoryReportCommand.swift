@@ -22,6 +22,9 @@ struct HistoryReportCommand: ParsableCommand {
   @OptionGroup var lab: LabNameOption
   @Argument(help: ArgumentHelp("The file to write.", valueName: "file.html")) var file: String?
   @Flag(help: "Print the history as JSON instead.") var json = false
+  @Flag(
+    name: .customLong("protocol"), help: "Add timers, heartbeats and votes to the JSON. An HTML file always has them.")
+  var includesProtocol: Bool = false
   @Option(help: ArgumentHelp("A lab's folder, instead of its name.", valueName: "folder")) var from: String?
   /// The lab's current virtual time in nanoseconds. The lab's server passes this option, because the time stored on
   /// disk may be out of date.
@@ -38,7 +41,8 @@ struct HistoryReportCommand: ParsableCommand {
 
   func run() throws {
     let history = try ReconstructedTimeline(
-      from ?? lab.existingLabFolder().path, reaching: reach.map(Instant.init(nanoseconds:))
+      from ?? lab.existingLabFolder().path, reaching: reach.map(Instant.init(nanoseconds:)),
+      includingProtocol: includesProtocol || !json
     ) {
       CommandLineIO.showProgress($0)
     }

@@ -35,14 +35,8 @@ struct MachineDashboardRowBuilder {
     guard let status = node.raftStatus, let store = node.store else { return .null }
     let members = node.raftMembers
     func nodeName(of nodeID: NodeID) -> String { roster.displayName(of: nodeID, in: store, world: world) }
-    let role =
-      switch status.role {
-      case .follower: "follower"
-      case .candidate: "candidate"
-      case .leader: "leader"
-      }
     return [
-      "role": .of(role), "term": .of(status.term), "applied": .of(status.applied),
+      "role": .of(status.role.feedName), "term": .of(status.term), "applied": .of(status.applied),
       "leader": .of(members.first { $0.id == status.leader }.map { nodeName(of: $0.node) }),
       "managers": .of(members.map { nodeName(of: $0.node) }.sorted()),
       "unreachable": .of(members.filter { !$0.isReachable }.map { nodeName(of: $0.node) }.sorted()),

@@ -27,5 +27,17 @@ extension LabServerSimulation {
     (simulation.timeline ?? TimelineRecorder(world)).eventsUntilNextTimelineMarker(in: world)
   }
 
+  /// Starts or stops adding timers and messages to the timeline that is being recorded.
+  package func setRecordsProtocol(_ isOn: Bool) {
+    let world = simulation.world
+    simulation.timeline?.setRecordsProtocol(isOn, in: world)
+  }
+
+  /// Removes and returns the timers and messages up to the current instant, thinned out to about `limit` records.
+  package func takeProtocolSegments(limit: Int) -> [ProtocolSegment] {
+    let now = simulation.now
+    return simulation.timeline?.takeProtocolSegments(at: now, limit: limit) ?? []
+  }
+
   package func stopRecordingTimeline() { simulation.timeline = nil }
 }

@@ -289,6 +289,9 @@ public struct Dispatcher: LeaderOnlyComponent {
 
   // MARK: Deadlines
 
+  /// Returns when a node is marked as down unless it reports first; nil if no heartbeat is expected from it.
+  public func heartbeatDeadline(of node: NodeID) -> Instant? { heartbeats[node] }
+
   /// The next time at which pending writes must be flushed, a heartbeat expires, an assignments message is due, or a
   /// node has been down for 24 hours.
   public var nextDeadline: Instant? {
