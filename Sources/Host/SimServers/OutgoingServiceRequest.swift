@@ -10,6 +10,8 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
     case redis(host: PlaceholderTemplate, arguments: [PlaceholderTemplate])
     /// A one-line command to a `DatabaseServer`, which replies with one line.
     case rows(host: PlaceholderTemplate, line: PlaceholderTemplate)
+    /// A GET request through the container's Docker socket.
+    case dockerAPI(path: String)
   }
 
   /// The placeholder name for the result in templates, such as `{visits}`.
@@ -46,6 +48,13 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
     let arguments = RedisArgumentSplitter.split(Array(command.utf8)[...]) ?? [Array(command.utf8)]
     let templates = arguments.map { PlaceholderTemplate(String(decoding: $0, as: UTF8.self)) }
     return OutgoingServiceRequest(name, .redis(host: host, arguments: templates), otherwise: fallback)
+  }
+
+  /// Creates a Docker API call. Its result is the response body, also for an error, and is empty after a timeout.
+  static func dockerAPICall(named name: String, path: String) -> OutgoingServiceRequest {
+    var call = OutgoingServiceRequest(name, .dockerAPI(path: path), otherwise: "")
+    call.timeout = .seconds(1)
+    return call
   }
 
   /// Creates a call to a `DatabaseServer`, such as `COUNT votes a`.

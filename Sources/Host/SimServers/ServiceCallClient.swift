@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 import SimSockets
 
@@ -76,6 +77,12 @@ struct ServiceCallClient: Sendable {
       // Strip control characters, so that a client's value cannot inject another line.
       question = context.render(line).filter { $0 >= 32 } + [10]
       reader = .line([])
+    case .dockerAPI(let path):
+      last += 1
+      calls[last] = InFlightServiceCall(
+        port: 0, addresses: [], question: [], reader: .line([]), deadline: context.now + call.timeout)
+      out.post(.ask(.outgoing(last), EngineRequest("GET", path), streams: false))
+      return last
     }
     let parts = host.split(separator: ":")
     guard let name = parts.first, let port = parts.count > 1 ? UInt16(parts[1]) : usualPort else { return nil }
@@ -141,6 +148,10 @@ struct ServiceCallClient: Sendable {
       return [finishCall(callID: number, result: nil)]
     case .reset(.outgoing(let number)):
       if calls.contains(number) { return [finishCall(callID: number, result: nil)] }
+    case .answered(.outgoing(let number), let response):
+      guard calls.contains(number) else { break }
+      let missingSocket: JSON = ["message": "connect ENOENT /var/run/docker.sock"]
+      return [finishCall(callID: number, result: response?.body ?? Array(missingSocket.text.utf8))]
     case .due:
       let late = calls.filter { $0.value.deadline <= now }.map(\.key)
       for number in late { cancelCall(number, into: &out) }

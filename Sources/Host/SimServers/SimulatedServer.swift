@@ -41,8 +41,11 @@ public struct SimulatedServer: SimulatedNetworkProgram {
   public func unmodelledFeatures(in context: ProgramEnvironment) -> [String] {
     switch description {
     case .site(let site):
+      if let title = site.placeholderTitle { return ["a placeholder page stands in for \(title)"] }
+      let ignored = site.ignoredVariables.filter { context.environmentVariable($0) != nil }
       let answer = site.standIn == nil ? "the proxy answers 501" : "a stand-in that needs the proxy's backends answers"
       return (web?.proxy?.config.unmodelledFeatures ?? []).map { "\(answer) for \($0)" }
+        + ignored.map { "its variable `\($0)` has no effect" }
     case .redis:
       let given = ["cluster-enabled", "maxmemory", "replicaof", "sentinel", "slaveof", "tls-port"]
         .filter { !context.redisSettingValues($0).isEmpty }

@@ -85,9 +85,9 @@ struct WebServer: Sendable {
     case .due:
       handleTimers(in: context, at: now, into: &out)
       handleServiceCallEvent(event, in: context, at: now, into: &out)
-    case .resolved, .connected, .failed, .received, .finished, .reset:
+    case .resolved, .connected, .failed, .received, .finished, .reset, .answered:
       handleServiceCallEvent(event, in: context, at: now, into: &out)
-    case .started, .input, .inputEnded, .signal, .echoed, .answered: break
+    case .started, .input, .inputEnded, .signal, .echoed: break
     }
   }
 
@@ -194,7 +194,9 @@ struct WebServer: Sendable {
       if route.echoesSocket, upgradeToWebSocketIfRequested(request, on: socket, into: &out) { return }
       let pause = responseDelay(of: route, templateContext: templateContext)
       templateContext.results = parts
-      if pause <= .zero, route.calls.isEmpty {
+      // A probe reads only the status, and the visualizer's does not depend on its calls.
+      let skipsCalls = route.content == .swarmDiagram && context.probeRequest != nil
+      if pause <= .zero, route.calls.isEmpty || skipsCalls {
         sendReply(route.reply, templateContext: templateContext, on: socket, into: &out)
         return
       }
@@ -249,12 +251,13 @@ struct WebServer: Sendable {
   ) {
     guard let connection = connections[socket] else { return }
     while let exchange = exchanges[socket] {
-      let templateContext = TemplateRenderingContext(
+      var templateContext = TemplateRenderingContext(
         programEnvironment: context, now: now, request: exchange.request, remote: connection.remote,
         number: exchange.number,
         results: exchange.results)
       if exchange.nextCall == exchange.route.calls.count {
         exchanges[socket] = nil
+        if let content = exchange.route.content { templateContext.results.append(content.render(in: templateContext)) }
         sendReply(exchange.route.reply, templateContext: templateContext, on: socket, into: &out)
         break
       }

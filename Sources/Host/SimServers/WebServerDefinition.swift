@@ -33,6 +33,10 @@ public struct WebServerDefinition: Hashable, Sendable {
   public var isReloaded: Bool = false
   /// The dependency settings of a server that stands in for a service in an experiment; nil for any other server.
   public var standIn: StandInBehavior?
+  /// The name of the application, if the site shows only a placeholder for its pages.
+  var placeholderTitle: String?
+  /// The environment variables that configure the real application, and have no effect on this site.
+  var ignoredVariables: [String] = []
 
   public init(
     _ style: WebServerSoftware = .go, routes: [HTTPServerRoute] = [], folder: StaticFileDirectory? = nil,
@@ -77,6 +81,7 @@ public struct HTTPServerRoute: Hashable, Sendable {
   public var failure: HTTPResponseTemplate?
   /// Whether the route accepts WebSocket connections and echoes their frames.
   public var echoesSocket = false
+  var content: ComputedPageContent?
 
   /// Creates a route. A nil `method` accepts every method.
   public init(

@@ -13,7 +13,7 @@ extension WellKnownImageServers {
     (["eureka_server"], [ServerWithDefaultPort(8_761, .site(eureka))]),
     (["api-gateway"], [ServerWithDefaultPort(4_000, .site(makeSpringBootSite()))]),
     (["alarm-service"], [ServerWithDefaultPort(8_763, .site(makeSpringBootSite()))]),
-    (["board-service"], [ServerWithDefaultPort(3_000, .site(titleOnlySite(title: "Boards", flavor: .express)))]),
+    (["board-service"], [ServerWithDefaultPort(3_000, .site(placeholderSite(title: "Boards", flavor: .express)))]),
     (
       ["board-service-sidecar"],
       [
@@ -86,10 +86,10 @@ extension WellKnownImageServers {
   /// A Eureka service registry that always lists no services, because the simulated tutorial services never register
   /// with it.
   static let eureka: WebServerDefinition = {
-    var site = makeSpringBootSite()
+    var site = placeholderSite(title: "Eureka", flavor: .spring)
     let apps: PlaceholderTemplate =
       "<applications>\n  <versions__delta>1</versions__delta>\n  <apps__hashcode></apps__hashcode>\n</applications>"
-    site.routes += titleOnlySite(title: "Eureka", flavor: .spring).routes
+    site.routes += makeSpringBootSite().routes
     site.routes += ["/eureka/apps", "/eureka/apps/"].map {
       HTTPServerRoute("GET", URLPathPattern($0), HTTPResponseTemplate(type: "application/xml", apps))
     }

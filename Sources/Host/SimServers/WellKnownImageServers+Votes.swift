@@ -11,32 +11,57 @@ extension WellKnownImageServers {
     (["worker", "examplevotingapp_worker"], [ServerWithDefaultPort(nil, .worker(voteWorker))]),
   ]
 
+  private static let optionA: String = "{html:env:OPTION_A|Cats}"
+  private static let optionB: String = "{html:env:OPTION_B|Dogs}"
+  private static let voteStyles: String = """
+    <meta name="viewport" content="width=device-width">
+    <style>
+    body { max-width: 32rem; margin: 12vh auto; padding: 0 1rem; font: 18px/1.5 system-ui, sans-serif; text-align: center; }
+    h3 { font-size: 2rem; }
+    button { width: 100%; margin-bottom: .75rem; padding: 1.25rem; border: 0; border-radius: 8px; cursor: pointer; }
+    button, .bar div { background: #1565c0; color: white; font: bold 1.5rem system-ui, sans-serif; }
+    button + button, .bar div + div { background: #b45309; }
+    .result { display: grid; grid-template-columns: 1fr 1fr; font-size: 2rem; }
+    .result p:nth-of-type(1) { color: #1565c0; }
+    .result p:nth-of-type(2) { color: #b45309; }
+    .result p:nth-of-type(3), .bar { grid-column: 1 / 3; font-size: 1.25rem; }
+    .bar { display: flex; height: 6rem; overflow: hidden; border-radius: 8px; background: #e3e7eb; }
+    </style>
+    """
+
+  static func voteConfirmation(in context: TemplateRenderingContext) -> String {
+    let choice = ["a": optionA, "b": optionB][context.renderString("{form:vote}")] ?? "{html:form:vote}"
+    return context.renderString(PlaceholderTemplate("You have voted for \(choice). "))
+  }
+
   static let vote: WebServerDefinition = {
-    let page: PlaceholderTemplate = """
+    let page = """
       <!DOCTYPE html>
-      <html>
-      <head><title>{env:OPTION_A|Cats} vs {env:OPTION_B|Dogs}!</title></head>
+      <html lang="en">
+      <head><title>\(optionA) vs \(optionB)!</title>
+      \(voteStyles)
+      </head>
       <body>
-      <h3>{env:OPTION_A|Cats} vs {env:OPTION_B|Dogs}!</h3>
-      <form method="POST" action="/">
-      <button name="vote" value="a">{env:OPTION_A|Cats}</button>
-      <button name="vote" value="b">{env:OPTION_B|Dogs}</button>
+      <h3>\(optionA) vs \(optionB)!</h3>
+      <form method="POST">
+      <button name="vote" value="a">\(optionA)</button>
+      <button name="vote" value="b">\(optionB)</button>
       </form>
-      <p>{vote|}(Tip: you can change your vote)</p>
+      <p>{content|}(Tip: you can change your vote)</p>
       <p>Processed by container ID {hostname}</p>
       </body>
       </html>
 
       """
     let cookie = HTTPResponseTemplate.Header("Set-Cookie", "voter_id={cookie:voter_id?id}; Path=/")
-    let reply = HTTPResponseTemplate(type: "text/html; charset=utf-8", headers: [cookie], page)
-    var push = OutgoingServiceRequest.redisCall(
+    let reply = HTTPResponseTemplate(type: "text/html; charset=utf-8", headers: [cookie], PlaceholderTemplate(page))
+    let push = OutgoingServiceRequest.redisCall(
       named: "vote", command: "RPUSH votes '{\"voter_id\": {json:cookie:voter_id?id}, \"vote\": {json:form:vote}}'")
-    push.resultTemplate = "You have voted for {html:form:vote}. "
     var line = reply
     line.line = "Received vote for {form:vote}"
-    var site = WebServerDefinition(
-      .flask, routes: [HTTPServerRoute("GET", "/", reply), HTTPServerRoute("POST", "/", line, calls: [push])])
+    var post = HTTPServerRoute("POST", "/", line, calls: [push])
+    post.content = .voteConfirmation
+    var site = WebServerDefinition(.flask, routes: [HTTPServerRoute("GET", "/", reply), post])
     site.server = "gunicorn"
     return site
   }()
@@ -56,13 +81,16 @@ extension WellKnownImageServers {
     line: "Processing vote for '{job.vote}' by '{job.voter_id}'")
 
   static let result: WebServerDefinition = {
-    let page: PlaceholderTemplate = """
+    let page = """
       <!DOCTYPE html>
-      <html>
-      <head><title>{env:OPTION_A|Cats} vs {env:OPTION_B|Dogs} -- Result</title><meta http-equiv="refresh" content="2"></head>
-      <body>
-      <p>{env:OPTION_A|Cats}: {a}</p>
-      <p>{env:OPTION_B|Dogs}: {b}</p>
+      <html lang="en">
+      <head><title>\(optionA) vs \(optionB) -- Result</title><meta http-equiv="refresh" content="2">
+      \(voteStyles)
+      </head>
+      <body class="result">
+      <div class="bar"><div style="flex: {a}"></div><div style="flex: {b}"></div></div>
+      <p>\(optionA): {a}</p>
+      <p>\(optionB): {b}</p>
       <p>{all} votes</p>
       </body>
       </html>
@@ -73,6 +101,6 @@ extension WellKnownImageServers {
       .databaseCall(named: "b", line: "COUNT votes b"),
       .databaseCall(named: "all", line: "COUNT votes"),
     ]
-    return WebServerDefinition(.express, routes: [HTTPServerRoute("GET", "/", .html(page), calls: calls)])
+    return WebServerDefinition(.express, routes: [HTTPServerRoute("GET", "/", .html(PlaceholderTemplate(page)), calls: calls)])
   }()
 }

@@ -38,7 +38,7 @@ public enum WellKnownImageServers {
       "http-echo": [ServerWithDefaultPort(5678, .httpEcho)], "redis": [ServerWithDefaultPort(6379, .redis)],
       "registry": [ServerWithDefaultPort(5000, .registry)],
       "postgres": [ServerWithDefaultPort(5432, .rows())],
-      "visualizer": [ServerWithDefaultPort(8080, .site(titleOnlySite(title: "Visualizer", flavor: .express)))],
+      "visualizer": [ServerWithDefaultPort(8080, .site(SwarmVisualizer.site))],
       "portainer-ce": [
         ServerWithDefaultPort(8000, .opaque), ServerWithDefaultPort(9000, .site(portainer)),
         ServerWithDefaultPort(9443, .opaque),
@@ -94,16 +94,28 @@ public enum WellKnownImageServers {
     ])
 
   private static let portainer: WebServerDefinition = {
-    var site = titleOnlySite(title: "Portainer", flavor: .go)
+    var site = placeholderSite(title: "Portainer", flavor: .go)
     let status = HTTPResponseTemplate.json(
       "{\"Version\":\"2.33.3\",\"InstanceID\":\"299ab403-70a8-4c05-92f7-bf7a994d50df\"}\n")
     site.routes += ["/api/status", "/api/system/status"].map { HTTPServerRoute("GET", URLPathPattern($0), status) }
     return site
   }()
 
-  static func titleOnlySite(title: String, flavor: WebServerSoftware) -> WebServerDefinition {
-    let page = "<!DOCTYPE html>\n<html><head><title>\(title)</title></head><body><h1>\(title)</h1></body></html>\n"
-    return WebServerDefinition(flavor, routes: [HTTPServerRoute("GET", "/", .html(PlaceholderTemplate(page)))])
+  /// Returns a site whose only page says that the application is not modelled.
+  static func placeholderSite(title: String, flavor: WebServerSoftware) -> WebServerDefinition {
+    let page = """
+      <!DOCTYPE html>
+      <html lang="en"><head><title>\(title)</title></head>
+      <body style="max-width: 36rem; margin: 4rem auto; padding: 0 1rem; font: 18px/1.5 system-ui, sans-serif">
+      <h1>\(title)</h1>
+      <p>This application's pages are not modelled by swarmlab. Your request did reach its container.</p>
+      <p>To see the swarm's nodes and tasks, use the lab's dashboard.</p>
+      </body></html>
+
+      """
+    var site = WebServerDefinition(flavor, routes: [HTTPServerRoute("GET", "/", .html(PlaceholderTemplate(page)))])
+    site.placeholderTitle = title
+    return site
   }
 
   /// The default page of the nginx image, at `/usr/share/nginx/html/index.html`.
