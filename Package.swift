@@ -66,9 +66,10 @@ let package = Package(
     module("Core", "SimKernel", ["SimBase"], settings: alwaysOptimised),
     module("Core", "YAML", ["SimBase"]),
     module("Core", "EngineTypes", ["Crypto"], settings: alwaysOptimised),
+    module("Core", "JQ", ["EngineTypes"]),
 
     module("Host", "Addresses", ["SimBase"]),
-    module("Host", "Shell", ["Archives", "Crypto"]),
+    module("Host", "Shell", ["Archives", "Crypto", "JQ"]),
     module("Host", "SimSockets", ["EngineTypes"]),
     module("Host", "NetTools", ["SimSockets"]),
     module("Host", "SimServers", ["SimSockets", "YAML"]),

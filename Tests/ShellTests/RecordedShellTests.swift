@@ -4,7 +4,7 @@ import Testing
 
 @testable import Shell
 
-/// The shell against `Tests/Sentences/shell.txt`: each command with what a POSIX `sh` and the GNU tools print for it.
+/// The shell against the files in `Tests/Sentences`: each command with what a POSIX `sh` and the real tools print for it.
 @Suite struct RecordedShellTests {
   struct RecordedShellCase: Sendable {
     var script: String
@@ -12,9 +12,9 @@ import Testing
     var status: Int
   }
 
-  static let all: [RecordedShellCase] = {
+  static func cases(in file: String) -> [RecordedShellCase] {
     let folder = #filePath.split(separator: "/").dropLast(2).joined(separator: "/")
-    let text = (try? String(contentsOfFile: "/\(folder)/Sentences/shell.txt", encoding: .utf8)) ?? ""
+    let text = (try? String(contentsOfFile: "/\(folder)/Sentences/\(file)", encoding: .utf8)) ?? ""
     return text.split(separator: "====\n").compactMap { entry in
       let body = entry.drop { $0 == "\n" }
       guard let cut = body.firstRange(of: "\n----\n") else { return nil }
@@ -30,13 +30,15 @@ import Testing
       if output.hasSuffix("\\\n") { output.removeLast(2) }
       return RecordedShellCase(script: script, output: output, status: status)
     }
-  }()
+  }
 
-  @Test("the recorded shell test cases are found") func present() { #expect(RecordedShellTests.all.count > 200) }
-
-  @Test("each recorded shell command prints what a real shell prints")
-  func messages() {
-    for message in RecordedShellTests.all {
+  @Test(
+    "each recorded shell command prints what a real shell prints",
+    arguments: [("shell.txt", 200), ("jq.txt", 40), ("diff-and-pagers.txt", 10)])
+  func messages(file: String, minimumCount: Int) {
+    let cases = Self.cases(in: file)
+    #expect(cases.count >= minimumCount)
+    for message in cases {
       let run = ShellRunner.run(message.script)
       #expect(run.out == message.output, "\(message.script)\n\(run.err)")
       #expect(run.status == message.status, "\(message.script)\n\(run.err)")

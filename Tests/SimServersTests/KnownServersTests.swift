@@ -117,7 +117,8 @@ import Testing
     }
     let answer = town.ask("vote", vote("a"))
     #expect(
-      answer.includes("<button name=\"vote\" value=\"a\">Cats</button>") && answer.includes("You have voted for Cats. "))
+      answer.includes("<button name=\"vote\" value=\"a\">Cats</button>") && answer.includes("You have voted for Cats. ")
+    )
     let voter = try #require(answer.components("Set-Cookie: voter_id=").last?.prefix(16))
     #expect(town.houses[0].output.hasSuffix("Processing vote for 'a' by '\(voter)'\n"))
     _ = town.ask("vote", vote("b"))

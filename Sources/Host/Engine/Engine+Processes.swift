@@ -190,7 +190,10 @@ extension Engine {
     if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
     // An interpreter without arguments reads its program from stdin, which is treated as empty.
     if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
-    let text = "\(name): the lab knows this program by its name only, and cannot do what it does\n"
+    let text =
+      ["nano", "vi", "vim"].contains(name)
+      ? "\(name): editors are not simulated here; use `cat >FILE <<EOF` or `sed -i`, or edit the file outside and `docker cp` it\n"
+      : "\(name): the lab knows this program by its name only, and cannot do what it does\n"
     return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
   }
 

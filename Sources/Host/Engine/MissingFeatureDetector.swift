@@ -6,7 +6,7 @@ enum MissingFeatureDetector {
   private static let phrases = [
     ": not found", "command not found", "not modelled", "not simulated", "the lab knows", "unrecognized option",
     "unrecognized operand", "unrecognized: ", "invalid option", "illegal option", "unknown option", ": is unknown",
-    "syntax error", "bad substitution", "sh: can't open", "can't open file",
+    "syntax error", "bad substitution", "sh: can't open", "can't open file", "jq: parse error",
   ]
   private static let missingFilePhrases = ["no such file or directory", "can't cd to", "nonexistent directory"]
 

@@ -47,6 +47,8 @@ public struct ShellProcess: Sendable {
     public var hasBusybox = false
     /// Whether the shell runs on a machine instead of in a container, and so has `sudo`.
     public var isMachine: Bool = false
+    /// The applets that the image lacks. Each becomes available once a package has put its file into `/usr/bin`.
+    public var uninstalledApplets: [String] = []
     /// Returns a hint to print after `NAME: not found`.
     public var missingCommandHint: (@Sendable (String) -> String)?
     /// The memory limit for all of the shell's processes, in bytes.

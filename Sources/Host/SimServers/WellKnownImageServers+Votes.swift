@@ -101,6 +101,7 @@ extension WellKnownImageServers {
       .databaseCall(named: "b", line: "COUNT votes b"),
       .databaseCall(named: "all", line: "COUNT votes"),
     ]
-    return WebServerDefinition(.express, routes: [HTTPServerRoute("GET", "/", .html(PlaceholderTemplate(page)), calls: calls)])
+    return WebServerDefinition(
+      .express, routes: [HTTPServerRoute("GET", "/", .html(PlaceholderTemplate(page)), calls: calls)])
   }()
 }

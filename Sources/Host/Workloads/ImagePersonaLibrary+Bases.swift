@@ -18,7 +18,7 @@ extension ImagePersonaLibrary {
     makeBaseImagePersona(
       named: "nicolaka/netshoot", layers: [.alpine, .init("netshoot", size: 480_000_000)], toolbox: .busybox,
       shell: ["zsh"],
-      extraTools: ["zsh", "bash", "curl", "dig"]),
+      extraTools: ["zsh", "bash", "curl", "dig", "jq"]),
     makeBaseImagePersona(
       named: "curlimages/curl", layers: [.alpine, .init("curl 8", size: 13_700_000)], toolbox: .busybox,
       shell: ["curl"],

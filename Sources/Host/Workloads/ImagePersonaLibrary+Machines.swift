@@ -31,7 +31,8 @@ extension ImagePersonaLibrary {
     persona.layers.append(Persona.Layer("docker engine 28.5.2", size: 210_000_000))
     // The real image lacks these tools, but a node's shell provides them.
     persona.extraTools +=
-      ["ab", "apt", "apt-get", "bash", "curl", "dig", "getent", "redis-cli", "ss", "sudo"] + NodeAdminCommands.names
+      ["ab", "apt", "apt-get", "bash", "curl", "dig", "getent", "jq", "redis-cli", "ss", "sudo"]
+      + NodeAdminCommands.names
     persona.config.entrypoint = ["dockerd-entrypoint.sh"]
     persona.config.exposedPorts = [ContainerPort(2375), ContainerPort(2376)]
     persona.config.volumes = ["/var/lib/docker"]

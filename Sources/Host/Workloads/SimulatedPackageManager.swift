@@ -34,7 +34,8 @@ public enum SimulatedPackageManager {
       for folder in ["/usr/bin", "/var/lib"] { try files.makeDirectory(folder, createsParents: true, at: now) }
       try files.append(listPath, contents: Array((name + "\n").utf8), at: now)
       // Create an empty file for each tool, so that shells that are already running find it.
-      for tool in toolsProvided(byPackage: name) where Persona.StandardToolSet.hosted.contains(tool) {
+      let knownTools = Persona.StandardToolSet.hosted + Persona.StandardToolSet.optionalApplets
+      for tool in toolsProvided(byPackage: name) where knownTools.contains(tool) {
         try files.write("/usr/bin/" + tool, contents: [], mode: 0o755, at: now)
       }
       text += isAlpines ? "(\(index + 1)/\(new.count)) Installing \(name)\n" : "Setting up \(name) ...\n"

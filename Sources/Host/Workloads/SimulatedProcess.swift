@@ -159,6 +159,7 @@ public struct SimulatedProcess: Sendable {
           "swarmlab: the real image may have `\($0)`, but the lab does not model it. Leave the step out."
         }
       }
+      configuration.uninstalledApplets = Persona.StandardToolSet.optionalApplets.filter { !persona.hasTool(named: $0) }
       configuration.hasBusybox = persona.toolbox == .busybox
       commands = [EmbeddedShell(shell: ShellProcess(command: arguments, configuration), persona: setting.persona)]
       startAt = now

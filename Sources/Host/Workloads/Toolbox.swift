@@ -10,14 +10,17 @@ extension Persona.StandardToolSet {
     "readlink",
     "realpath", "rev", "rm", "rmdir", "sed", "seq", "sh", "sha256sum", "sleep", "sort", "stat", "sync", "tac", "tail",
     "tar", "tee", "test", "timeout", "touch", "tr", "true", "tty", "uname", "uniq", "wc", "which", "whoami", "xargs",
-    "yes", "addgroup", "adduser", "sysctl",
+    "yes", "addgroup", "adduser", "sysctl", "diff", "more",
   ]
   static let busyboxOnly: Set<String> = [
-    "arp", "ash", "busybox", "clear", "crond", "free", "httpd", "ifconfig", "ip", "less", "more", "nc", "netstat",
+    "arp", "ash", "busybox", "clear", "crond", "free", "httpd", "ifconfig", "ip", "less", "nc", "netstat",
     "nslookup", "pgrep", "ping", "pkill", "ps", "route", "strings", "telnet", "time", "top", "traceroute", "uptime",
     "usleep", "vi", "watch", "wget",
   ]
   static let debianOnly: Set<String> = ["apt", "apt-get", "bash", "dash", "getent", "groupadd", "useradd"]
+
+  /// The shell's applets that a container has only if its image or a package provides them.
+  static let optionalApplets: [String] = ["jq", "less"]
 
   /// The administration tools that official server images include, by image name.
   static let extraToolsByImage: SortedMap<String, [String]> = [

@@ -10,6 +10,7 @@ enum Applet: String, CaseIterable, Sendable {
   case sha256sum, sleep, sort, stat, sync, tac, tail, tee, test, touch, tr, tty, uname, uniq, usleep, wc, whoami, id,
     xargs, yes
   case addgroup, adduser, groupadd, useradd, envsubst, htpasswd, sudo, sysctl, tar, watch
+  case diff, jq, less, more
   case bracket = "["
 
   static let names: [String] = allCases.map(\.rawValue)
@@ -27,6 +28,7 @@ enum Applet: String, CaseIterable, Sendable {
     var files: FileTree
     /// The file descriptors that are connected to a terminal.
     var terminals: Set<Int> = []
+    var isInBusyboxContainer: Bool = false
     var sink = AppletOutput()
 
     func absolutePath(of path: String) -> String { FileTree.absolutePath(path, from: directory) }
@@ -74,6 +76,7 @@ enum Applet: String, CaseIterable, Sendable {
     case .cut: CutFilter.start(&invocation)
     case .date: DateApplet.start(&invocation)
     case .dd: DDApplet.start(&invocation)
+    case .diff: DiffFilter.start(&invocation)
     case .dirname: PathApplets.runDirname(&invocation)
     case .echo: InfoPrintingApplets.runEcho(&invocation)
     case .egrep, .fgrep, .grep: GrepFilter.start(&invocation)
@@ -83,6 +86,8 @@ enum Applet: String, CaseIterable, Sendable {
     case .find: FindApplet.start(&invocation)
     case .head: HeadFilter.start(&invocation)
     case .id: InfoPrintingApplets.runId(&invocation)
+    case .jq: JQFilter.start(&invocation)
+    case .less, .more: PagerApplet.start(&invocation)
     case .ln: FileApplets.runLn(&invocation)
     case .ls: LsApplet.start(&invocation)
     case .md5sum: invocation.failWithError("not simulated; use sha256sum")

@@ -56,12 +56,13 @@ extension ShellProcess {
   mutating func tryStartApplet(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext)
     -> Bool
   {
-    guard let applet = findApplet(named: arguments[0]) else { return false }
+    guard let applet = findApplet(named: arguments[0], in: context.files) else { return false }
     var call = Applet.Invocation(
       name: arguments[0], arguments: Array(arguments.dropFirst()), directory: task.directory,
       variables: task.variables, now: context.now, zeroSeconds: configuration.startUnixSeconds,
       user: configuration.user,
       files: FileTree.none, terminals: configuration.hasTerminal ? terminalDescriptors(of: task) : [])
+    call.isInBusyboxContainer = configuration.hasBusybox && !configuration.isMachine
     swap(&call.files, &context.files)
     let start = applet.start(&call)
     swap(&call.files, &context.files)
@@ -101,8 +102,9 @@ extension ShellProcess {
     return true
   }
 
-  func findApplet(named name: String) -> Applet? {
-    Applet(rawValue: name).flatMap { $0 != .sudo || configuration.isMachine ? $0 : nil }
+  func findApplet(named name: String, in files: FileTree) -> Applet? {
+    if configuration.uninstalledApplets.contains(name), !files.exists("/usr/bin/" + name) { return nil }
+    return Applet(rawValue: name).flatMap { $0 != .sudo || configuration.isMachine ? $0 : nil }
   }
 
   /// Returns the task's standard file descriptors that are connected to the shell's terminal.
@@ -206,7 +208,7 @@ extension ShellProcess {
       let opens = filter.name == "cat" || filter.name == "tail"
       let what = opens ? "can't open '\(source)'" : source
       output.writeError("\(filter.name): \(error == .isDirectory && opens ? "read error" : what): \(error.message)")
-      filter.status = filter.name == "grep" || filter.name == "sort" ? 2 : 1
+      filter.status = ["grep", "jq", "sort"].contains(filter.name) ? 2 : 1
       filter.next += 1
     }
   }

@@ -130,7 +130,7 @@ extension ShellProcess {
         path = context.files.exists(task.absolutePath(of: name)) ? name : nil
       } else if configuration.programs.contains(name) {
         path = "/usr/local/bin/\(name)"
-      } else if findApplet(named: name) != nil || builtin?.isAlsoAFile == true {
+      } else if findApplet(named: name, in: context.files) != nil || builtin?.isAlsoAFile == true {
         path = "/bin/\(name)"
       } else {
         path = context.files.findProgram(named: name, on: task.variables["PATH"] ?? "")
