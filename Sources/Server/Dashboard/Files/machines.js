@@ -1,5 +1,6 @@
 // The nodes and their tasks: as they are, and as a manager believes them to be.
 import { el } from './dom.js';
+import { icon } from './icons.js';
 import { t } from './language.js';
 import { menuButton } from './menu.js';
 import { faultVerb } from './picture.js';
@@ -80,11 +81,10 @@ function nodeLayoutView(picture, partition, cardView) {
   const widths = columns.map(({ managers, workers }) => Math.min(4, Math.max(managers.length, workers.length)));
   const style = { 'grid-template-columns': widths.map(width => `minmax(0, ${width}fr)`).join(' ') };
   return el('div', { class: ['node-columns', partition && 'partitioned'], style },
-    columns.map(({ side, managers, workers }, index) => el('div', { class: 'node-column', 'data-side': 'AB'[side] },
+    columns.map(({ side, managers, workers }) => el('div', { class: 'node-column', 'data-side': 'AB'[side] },
       el('p', { class: 'node-column-title' }, partition && partitionSideTitle(picture, side, managers.length)),
       el('div', { class: 'rank' }, managers.map(cardView)),
-      el('div', { class: 'gap' },
-        index === 0 && !picture.witness && el('span', { class: 'tag', 'data-place': '' }, t('outside'))),
+      el('div', { class: 'gap' }, el('span', { class: 'tag outside' }, t('outside'))),
       el('div', { class: ['rank', shown.length > nodeCardLimit && 'dense'] }, workers.map(cardView)))));
 }
 
@@ -133,6 +133,7 @@ function nodeCardView(board, picture, machine, { classes, tags, controls, note }
   const { id, member } = machine;
   const isTile = !machine.isManager && picture.machines.length > nodeCardLimit;
   const heading = el('div', { class: 'bar machine-heading' },
+    !isTile && icon(machine.isManager ? 'manager' : 'worker'),
     el('h3', {}, el('button', { class: 'plain', onclick: () => board.choose(id) }, id)), tags,
     member && member.status !== 'ready' && tag(member.status === 'down' ? 'bad' : 'muted', t(member.status)),
     member && member.availability !== 'active' && tag('warn', t(member.availability)));

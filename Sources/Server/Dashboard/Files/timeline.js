@@ -6,7 +6,7 @@ import { t } from './language.js';
 import { menuButton } from './menu.js';
 
 // Where markers are merged, the kind that is listed first gives the sign.
-export const markSigns = { failure: '✕', election: '★', deploy: '▲', repair: '✓' };
+export const markSigns = { election: '★', failure: '✕', deploy: '▲', repair: '✓' };
 const markSpacingPixels = 18;
 const timelineDurations = [
   ['Whole history', Infinity], ['Last hour', 3_600_000], ['Last 10 minutes', 600_000], ['Last 2 minutes', 120_000],
