@@ -120,6 +120,7 @@ class Failures(Stage):
         for fault in (["kill", "leader"], ["partition", "worker1 | manager2 manager3"], ["heal", "all"]):
             self.lab.verb("chaos", *fault)
             self.advance("1m")
+        self.lab.verb("clock", "resume")
         self.docker(*"service update -d --env-add A=1 web".split(), node="manager2")
         self.advance("2m")
         self.click("한국어")

@@ -24,6 +24,8 @@ export class Board {
   picked = null;
   // The controls that act on the lab. A report has none.
   liveControls = null;
+  // Nothing is drawn while the presenter's view covers the board.
+  isCovered = false;
 
   #timeline = new Timeline(this);
   #cursor = null;
@@ -90,7 +92,7 @@ export class Board {
 
   // Draws what has changed. However large the lab is, drawing takes at most a fifth of the browser's time.
   refresh() {
-    if (this.#isDrawScheduled || !this.film) return;
+    if (this.#isDrawScheduled || this.isCovered || !this.film) return;
     this.#isDrawScheduled = true;
     setTimeout(() => requestAnimationFrame(() => {
       const start = performance.now();

@@ -46,6 +46,31 @@ export class Controls {
     else this.#showStatus(message ?? t('Paused. No event is due in the next minute.'));
   }
 
+  startWebService({ leader }) {
+    this.#runDocker(leader, 'service create --name web --replicas 6 --publish 8080:80 nginx:alpine'.split(' '));
+  }
+
+  // Requests enter at the last healthy node, which is the least likely to be killed.
+  async sendRequests(service, port, picture) {
+    const hasPort = machine =>
+      port.mode === 'ingress' || machine.tasks.some(task => task.runs && task.service === service.id);
+    const entries = picture.machines.filter(machine => machine.swarm === 'active' && hasPort(machine));
+    const entry = entries.findLast(machine => machine.faults.length === 0) ?? entries[0] ?? picture.machines[0];
+    const words = ['load', `http://${entry.id}:${port.published}/`, '--rate', '10', '--for', '1h', '--timeout', '900ms'];
+    const load = Object.assign(new AbortController(), { service: service.id });
+    this.stopRequests();
+    this.#load = load;
+    await this.#post('run', { words }, words, load.signal);
+    if (this.#load === load) this.#load = null;
+    this.board.refresh();
+  }
+
+  stopRequests() {
+    this.#load?.abort();
+  }
+
+  get isSendingRequests() { return this.#load !== null; }
+
   onClock({ paused, speed }) {
     if (paused === this.paused && speed === this.speed) return;
     this.paused = paused;
@@ -131,11 +156,11 @@ export class Controls {
 
   onService(service, picture) {
     if (this.#load?.service === service.id) {
-      return controlButton(t('Stop requests'), () => this.#load?.abort(),
+      return controlButton(t('Stop requests'), () => this.stopRequests(),
         { class: 'small', 'aria-label': t('Stop requests to {name}', service) });
     }
     const port = service.ports.find(({ protocol, published }) => protocol === 'tcp' && published > 0);
-    return port && controlButton(t('Send requests'), () => this.#sendRequests(service, port, picture),
+    return port && controlButton(t('Send requests'), () => this.sendRequests(service, port, picture),
       { class: 'small', 'aria-label': t('Send requests to {name}', service) });
   }
 
@@ -144,9 +169,8 @@ export class Controls {
     return leader && controlButton(t('Logs'), () => this.#runDocker(leader, words), { class: 'small' });
   }
 
-  withoutServices({ leader }) {
-    const words = 'service create --name web --replicas 6 --publish 8080:80 nginx:alpine'.split(' ');
-    return leader && controlButton(t('Start a web service'), () => this.#runDocker(leader, words), { class: 'small' });
+  withoutServices(picture) {
+    return picture.leader && controlButton(t('Start a web service'), () => this.startWebService(picture), { class: 'small' });
   }
 
   // Stops the requests to a service that is removed, because their button is gone too.
@@ -172,22 +196,9 @@ export class Controls {
   }
 
   #runDocker(node, words) {
-    this.desk.run(node.id, ['docker', ...words].map(shellWord).join(' '));
-  }
-
-  // Requests enter at the last healthy node, which is the least likely to be killed.
-  async #sendRequests(service, port, picture) {
-    const hasPort = machine =>
-      port.mode === 'ingress' || machine.tasks.some(task => task.runs && task.service === service.id);
-    const entries = picture.machines.filter(machine => machine.swarm === 'active' && hasPort(machine));
-    const entry = entries.findLast(machine => machine.faults.length === 0) ?? entries[0] ?? picture.machines[0];
-    const words = ['load', `http://${entry.id}:${port.published}/`, '--rate', '10', '--for', '1h', '--timeout', '900ms'];
-    const load = Object.assign(new AbortController(), { service: service.id });
-    this.#load?.abort();
-    this.#load = load;
-    await this.#post('run', { words }, words, load.signal);
-    if (this.#load === load) this.#load = null;
-    this.board.refresh();
+    const command = ['docker', ...words].map(shellWord).join(' ');
+    this.#showStatus(`${node.id}# `, el('code', {}, command));
+    this.desk.run(node.id, command);
   }
 
   #partition(side) {
