@@ -106,7 +106,11 @@ extension Manager {
     }
     guard case .changes(let changes)? = entry.payload?.value.body else { return }
     let events = changes.compactMap { store.apply($0) }
-    for event in events { out.post(.changed(event)) }
+    for event in events {
+      // Docker has no task events. Posting them would keep every version of a task in memory while a log is replayed.
+      if case .task = event { continue }
+      out.post(.changed(event))
+    }
     let isOurs = pendingProposal?.index == entry.index && pendingProposal?.term == entry.term
     let writer = isOurs ? pendingProposal?.componentIndex : nil
     if isOurs { pendingProposal = nil }
