@@ -31,7 +31,8 @@ dist: build  ## write an archive, a .deb, a container image and checksums into d
 test:  ## lint, unit tests, transcripts, labs and released folders, on the quick build
 	@sh scripts/test --skip '$(SWEEPS)'
 
-test-all: test sweeps lint-scripts macos labs released history chaos fuzz walk kills clients real backend browser packages  ## `test`, then every other suite
+test-all: lint-scripts test build  ## `test`, then every other suite
+	@sh scripts/test-all
 
 sweeps:  ## the unit tests that go through many seeds
 	@sh scripts/unit --filter '$(SWEEPS)'
