@@ -98,8 +98,8 @@ public struct EngineAPIServer: Sendable {
     }
   }
 
-  /// Delivers the node's queued swarm request results, engine events and store changes to the API operations in
-  /// progress.
+  /// Delivers the node's queued swarm request results and engine events to the API operations in progress, and records
+  /// its store changes as engine events.
   public mutating func deliverNodeEvents(
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>
@@ -109,8 +109,7 @@ public struct EngineAPIServer: Sendable {
       deliverEvent(toOperation: id, event: .completion(completion), on: &node, at: now, into: &out)
     }
     let notices = node.drainEngineNotices()
-    let changes = node.drainStoreEvents()
-    for change in changes {
+    for change in node.drainStoreEvents() {
       // Events are recorded even without subscribers, for later `docker events --since` requests.
       guard let event = EngineEvent(change, at: now) else { continue }
       node.mutateEngine(at: now) { engine, out in engine.recordEvent(event, into: &out) }
@@ -120,9 +119,6 @@ public struct EngineAPIServer: Sendable {
       for id in operations.keys {
         deliverEvent(toOperation: id, event: .notice(notice), on: &node, at: now, into: &out)
       }
-    }
-    for change in changes {
-      for id in operations.keys { deliverEvent(toOperation: id, event: .store(change), on: &node, at: now, into: &out) }
     }
   }
 

@@ -2,7 +2,6 @@ import Engine
 import EngineTypes
 import SimBase
 import SwarmNode
-import SwarmStore
 
 /// An Engine API request that is still in progress, modelled as a value-type state machine.
 ///
@@ -29,14 +28,12 @@ extension PendingAPIOperation {
   var nextDeadline: Instant? { nil }
 }
 
-/// An input that resumes an API request in progress: a reply, an engine or store event, client input, or a deadline.
+/// An input that resumes an API request in progress: a reply, an engine event, client input, or a deadline.
 enum APIOperationEvent: Sendable {
   /// The result of the operation's control API, membership or logs request.
   case completion(SwarmNode.SwarmRequestResult)
   /// An event from the node's engine.
   case notice(EngineClientNotification)
-  /// A change in the manager's cluster store.
-  case store(StoreEvent)
   /// Bytes received from the client.
   case input([UInt8])
   /// The client has closed its side of the connection.

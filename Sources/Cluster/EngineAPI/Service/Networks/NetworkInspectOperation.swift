@@ -58,7 +58,7 @@ struct NetworkInspectOperation: PendingAPIOperation {
       case .success(.tasks(let tasks)): respondWithNetwork(&context, on: node, tasks: tasks)
       case .success, .failure: respondWithNetwork(&context, on: node, tasks: [])
       }
-    case .notice, .store, .input, .inputEnded: break
+    case .notice, .input, .inputEnded: break
     }
   }
 

@@ -90,7 +90,7 @@ struct SwarmNetworkAttacher: Sendable {
         nextDeadline = min(deadline, context.now + SwarmNetworkAttacher.pollInterval)
       case .success: break
       }
-    case .notice, .store, .input, .inputEnded: break
+    case .notice, .input, .inputEnded: break
     }
     return .pending
   }
