@@ -17,6 +17,8 @@ public struct LabDocument: Sendable, Equatable {
   /// Whether the lab file sets `exercises: independent`. Students can then skip any exercise, and a solved exercise
   /// stays solved.
   public var hasIndependentExercises = false
+  /// Whether the lab file sets `exercises: guided`. A check without a solution then confirms the commands above it.
+  public var hasGuidedExercises = false
   /// The path of the files that describe how the lab's simulated images behave, relative to the lab file. It comes from
   /// the `personas:` key, and is nil if that key is absent.
   public var personas: String?
@@ -52,6 +54,12 @@ public struct LabDocument: Sendable, Equatable {
   /// Returns the deliberately wrong solutions of a check, after which the check must still fail.
   public func wrongSolutions(of check: ExerciseCheck) -> [ExerciseSolution] {
     items.compactMap { if case .wrong(let script) = $0, script.name == check.name { script } else { nil } }
+  }
+
+  /// The number of items up to the last command of the set-up, including the files that are written before it.
+  var setupItemCount: Int {
+    let last = items.lastIndex { if case .command(let command) = $0 { command.isSetup } else { false } }
+    return last.map { $0 + 1 } ?? 0
   }
 
   /// The lab file's commands outside checks and solutions, in file order.

@@ -123,10 +123,11 @@ struct LabParser {
         }
         document.hasStrictImages = value == "strict"
       case "exercises":
-        guard value == "independent" || value == "cumulative" else {
-          throw LabFileError(line: number, "exercises must be independent or cumulative, not \(value)")
+        guard ["independent", "cumulative", "guided"].contains(value) else {
+          throw LabFileError(line: number, "exercises must be guided, independent or cumulative, not \(value)")
         }
         document.hasIndependentExercises = value == "independent"
+        document.hasGuidedExercises = value == "guided"
       case "personas": document.personas = removingQuotes(value)
       case "dockerd":
         for (name, flags) in inner {

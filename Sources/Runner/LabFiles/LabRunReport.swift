@@ -1,4 +1,5 @@
 import ClusterControl
+import OSSupport
 import SimBase
 
 /// The result of running one command of a lab file and comparing its output.
@@ -34,10 +35,13 @@ public struct LabCommandResult: Sendable, Equatable {
   /// Whether `lab bless` should write this command's actual output into the lab file. That is so if the output differs
   /// from the expected output, or if the file omits the output of a `swarmlab` command.
   public var needsBlessing: Bool {
-    verdict == .failed
+    if isSetup { return false }
+    return verdict == .failed
       || verdict == .passed && OutputMatcher.normalize(expected).isEmpty
         && !OutputMatcher.normalize(actualWithoutOptionalLines).isEmpty
   }
+
+  var isFailedSetup: Bool { isSetup && verdict == .failed }
 
   /// The result formatted for a report: the file and line, the command, and a diff of the output if the command failed.
   public var text: String {
@@ -61,7 +65,7 @@ public struct LabRunReport: Sendable, Equatable {
 
   public var failures: [LabCommandResult] { steps.filter { $0.verdict == .failed } }
   public var skips: [LabCommandResult] { steps.filter { $0.verdict != .passed && $0.verdict != .failed } }
-  public var passed: Int { steps.count { $0.verdict == .passed } }
+  public var passed: Int { steps.count { $0.verdict == .passed && !$0.isSetup } }
   public var failed: Int { failures.count }
 
   /// Whether no step failed and every invariant held.
@@ -73,6 +77,15 @@ public struct LabRunReport: Sendable, Equatable {
       steps.filter { $0.verdict != .passed }.map(\.text) + summary.violations.map { "invariant broken: \($0)" }
     return (lines + [Self.formatTotals(passed: passed, failed: failed, skipped: skips.count)] + traceLine).joined(
       separator: "\n") + "\n"
+  }
+
+  /// Throws if a command of the set-up failed, because the lab then says nothing about the rest of the file.
+  package func requireSuccessfulSetup() throws(LabError) {
+    guard let step = steps.first(where: \.isFailedSetup) else { return }
+    let head = "\(file):\(step.line): the set-up failed (seed \(summary.seed)): \(step.machine.prompt) \(step.script)"
+    let output = RecordedOutput.lines(for: step.actual).map { "  " + $0 }
+    let remedy = "Fix the command. If it is meant to fail, write `\(step.actual.last ?? "")` on the line after it."
+    throw .refused(([head] + output + [remedy]).joined(separator: "\n").printable)
   }
 
   var traceLine: [String] { summary.traceHash.map { ["trace \($0) seed \(summary.seed)"] } ?? [] }
@@ -135,7 +148,7 @@ extension LabDocument {
     for command in commands.reversed() {
       guard let step = steps.first(where: { $0.line == command.line }), step.needsBlessing else { continue }
       let range = command.expectedLines.lowerBound - 1..<command.expectedLines.upperBound - 1
-      if !text.tryReplaceLines(range, with: step.actual) {
+      if !text.tryReplaceLines(range, with: RecordedOutput.lines(for: step.actual)) {
         throw LabFileError(
           line: command.line, "this prints a character that a file in Latin-1 cannot hold; save the lab as UTF-8")
       }

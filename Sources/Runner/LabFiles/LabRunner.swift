@@ -82,10 +82,18 @@ package final class LabRunner {
     LabRunReport(title: document.title, file: file, steps: steps, summary: finalSummary ?? backend.summary)
   }
 
+  private var canContinue: Bool { backend.failure == nil && steps.last?.isFailedSetup != true }
+
+  /// Runs the lab up to the end of its set-up, and throws if that fails.
+  func runSetup() throws(LabError) {
+    runRemainingItems(beforeIndex: document.setupItemCount)
+    try report.requireSuccessfulSetup()
+  }
+
   /// Writes any files before the next command, and runs that command. Returns nil at the end of the lab.
   package func runNextCommand() -> LabCommandResult? {
     let count = steps.count
-    while steps.count == count, next < document.items.count, backend.failure == nil {
+    while steps.count == count, next < document.items.count, canContinue {
       runRemainingItems(beforeIndex: next + 1)
     }
     return steps.count > count ? steps.last : nil
@@ -93,7 +101,7 @@ package final class LabRunner {
 
   /// Runs the lab's remaining commands and file writes, stopping before the item at `index`.
   func runRemainingItems(beforeIndex index: Int) {
-    while next < min(index, document.items.count), backend.failure == nil {
+    while next < min(index, document.items.count), canContinue {
       switch document.items[next] {
       case .file(let file): writeFileReturningError(file)
       case .command(let command): steps.append(runCommand(command))

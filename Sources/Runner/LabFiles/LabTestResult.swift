@@ -92,6 +92,7 @@ public struct LabTestResult: Sendable, Equatable {
       }
       let asksIndependence = document.hasIndependentExercises && transcript == nil
       let runner = try makeFreshRunner()
+      try runner.runSetup()
       problems += findCheckDefects(on: runner, file: "\(file):", seedDescription: "seed \(seed)")
       let report = runner.report
       if asksIndependence {
@@ -140,6 +141,10 @@ public struct LabTestResult: Sendable, Equatable {
     var problems: [String] = []
     for case (let index, .check(let check)) in runner.document.items.enumerated() {
       runner.runRemainingItems(beforeIndex: index)
+      if runner.document.hasGuidedExercises, runner.document.solution(of: check) == nil {
+        problems += unmetGoalMessages(for: check, on: runner, phaseDescription: "after the commands above it")
+        continue
+      }
       let head = "\(file)\(check.line): check \(check.name)"
       if runner.evaluateCheck(check).isPassed { problems.append("\(head) passes before its solution (\(seed))") }
       guard let solution = runner.document.solution(of: check) else {

@@ -104,14 +104,15 @@ enum OutputLineNormalizer {
   /// The suffix that Debian's Docker package adds to the engine's version number.
   private static let packageMark = "+dfsg4"
 
+  /// Returns whether a line reports the progress of a whole service, such as `overall progress: 1 out of 3 tasks`.
+  static func isProgressSummary(_ line: String) -> Bool {
+    ["overall progress:", "active tasks:", "job progress:", "verify: Waiting", "verify: Detected"]
+      .contains(where: line.hasPrefix)
+  }
+
   /// Returns whether a line is progress output or blank.
   static func isProgressLine(_ line: String) -> Bool {
-    for beginning in [
-      "overall progress:", "active tasks:", "job progress:", "verify: Waiting", "verify: Detected", "1/1:",
-    ]
-    where line.hasPrefix(beginning) {
-      return true
-    }
+    if isProgressSummary(line) || line.hasPrefix("1/1:") { return true }
     if line.hasPrefix("image "), line.dropFirst(6).includes(" could not be accessed") { return true }
     let scalars = Array(line.unicodeScalars)
     if scalars.allSatisfy(\.properties.isWhitespace) { return true }

@@ -35,10 +35,19 @@ struct LabFilesCommand: ParsableCommand {
       var skipped = false
       for file in options.files {
         let report = try options.makeRunner(forLabFile: file, realSwarm: real).runToEnd { step in
-          if verbose { CommandLineIO.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n")) }
+          if verbose, !step.isSetup {
+            CommandLineIO.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n"))
+          }
         }
         if options.files.count > 1 { CommandLineIO.printLine("\(file): \(report.title)") }
-        if !InterruptHandler.isRaised { CommandLineIO.write(report.text) }
+        if !InterruptHandler.isRaised {
+          do throws(LabError) {
+            try report.requireSuccessfulSetup()
+            CommandLineIO.write(report.text)
+          } catch {
+            CommandLineIO.writeError(error.description)
+          }
+        }
         try real?.cleanUpLastRun()
         failed = failed || !report.isPassed
         skipped = skipped || !report.skips.isEmpty
@@ -86,6 +95,7 @@ struct LabFilesCommand: ParsableCommand {
             ?? LabFileLoader.makeSimulatedBackend(document, seed: seed, catalog: catalog)
         }
         if options.files.count > 1 { CommandLineIO.printLine("\(file): \(document.title)") }
+        LabFileLoader.textWarnings(for: document, in: file).forEach(CommandLineIO.printLine)
         if !InterruptHandler.isRaised { CommandLineIO.write(trial.text) }
         try real?.cleanUpLastRun()
         failed = failed || !trial.isPassed || strict && !trial.warnings.isEmpty
@@ -115,6 +125,7 @@ struct LabFilesCommand: ParsableCommand {
         let runner = try options.makeRunner(forLabFile: file, realSwarm: real)
         let report = runner.runToEnd()
         try real?.cleanUpLastRun()
+        try report.requireSuccessfulSetup()
         let blessed: DecodedTextFile
         do throws(LabFileError) {
           blessed = try runner.document.sourceReplacingExpectedOutput(with: report.steps)
@@ -123,7 +134,7 @@ struct LabFilesCommand: ParsableCommand {
         }
         let count = report.steps.count(where: \.needsBlessing)
         if count > 0 { try UserEditedFile(path: file).overwriteInPlace(blessed.bytes) }
-        CommandLineIO.printLine("\(file): \(count) of \(report.steps.count) outputs rewritten")
+        CommandLineIO.printLine("\(file): \(count) of \(report.steps.count { !$0.isSetup }) outputs rewritten")
         for step in report.skips { CommandLineIO.printLine(step.text) }
         skipped = skipped || !report.skips.isEmpty
       }
@@ -205,6 +216,14 @@ enum LabFileLoader {
           + "`[root@node1 ~]# docker swarm init`.")
     }
     return document
+  }
+
+  /// Returns a warning for each picture, link and HTML tag that the dashboard cannot show.
+  static func textWarnings(for document: LabDocument, in file: String) -> [String] {
+    let linter = MarkdownLinter(document, file: file) { name in
+      BuiltInLabs.lessons.contains(name) ? BuiltInLabs.contents(ofFile: name) : nil
+    }
+    return linter.warnings
   }
 
   /// Reads a lab file as a lesson. The result includes the file's path, which a running lab stores to find it again.

@@ -18,6 +18,9 @@ public final class LabPlayback {
     var isRecovered = false
   }
 
+  static let hintOffer = "Type `hint` for a hint."
+  static let noMoreHints = "There are no more hints."
+
   private let cues: [PlaybackStep]
   /// The index of the step that comes next.
   private(set) var position = 0
@@ -39,11 +42,15 @@ public final class LabPlayback {
   private var prompted: [String] = []
 
   /// Creates a playback that starts at the first step. If `live` is given, the steps run on that running lab.
-  /// `makeRunner` must create an identical simulated cluster on every call.
+  /// `makeRunner` must create an identical simulated cluster on every call. A running lab has already run the set-up.
   package init(live: LabRunner? = nil, makeRunner: @escaping () throws -> LabRunner) throws {
     self.live = live
-    self.fresh = makeRunner
-    runner = try makeRunner()
+    fresh = {
+      let runner = try makeRunner()
+      try runner.runSetup()
+      return runner
+    }
+    runner = try fresh()
     cues = runner.document.playbackSteps
   }
 
@@ -127,6 +134,12 @@ public final class LabPlayback {
     let finding = (live ?? runner).evaluateCheck(check)
     while finding.isPassed, position < cues.count, cues[position].line == check.line { position += 1 }
     return finding
+  }
+
+  /// Returns the hints of an exercise, each with a label such as `Hint 1 of 2:`.
+  func hints(for check: ExerciseCheck) -> ArraySlice<String> {
+    let hints = runner.document.hints.filter { $0.exercise == check.name }
+    return hints.enumerated().map { "Hint \($0 + 1) of \(hints.count): \($1.text)".printable }[...]
   }
 
   private func matchesRehearsalResult(_ outcome: StepResult) -> Bool {

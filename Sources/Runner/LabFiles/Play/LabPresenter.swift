@@ -127,8 +127,13 @@ public struct LabPresenter {
     try playStepAndShowOutput()
     currentMachine = check.goals[0].command.machine
     stage.printLines(["Your turn: type your own commands. Enter checks, Tab shows the solution."], style: .remark)
+    var hints = performance.hints(for: check)
+    if !hints.isEmpty { stage.printLines([LabPlayback.hintOffer], style: .remark) }
     while ending == nil {
       switch readLine() {
+      case ("hint", _):
+        let hint = DecodedTextFile.lines(of: hints.popFirst() ?? LabPlayback.noMoreHints)
+        stage.printLines(MarkdownRenderer(stage: stage).renderLines(of: hint))
       case ("solve", _), (_, .tab), (_, .forward): return
       case ("", .enter):
         let finding = performance.attemptExercise(check)

@@ -48,7 +48,13 @@ public struct LineModeLabPlayer {
   private mutating func promptForExercise(_ check: ExerciseCheck) {
     let machine = check.goals[0].command.machine
     show("Your turn at \(machine.prompt.printable) Enter checks, `solve` shows the solution.")
+    var hints = performance.hints(for: check)
+    if !hints.isEmpty { show(LabPlayback.hintOffer) }
     while let line = readInputLine(), line != "solve" {
+      if line == "hint" {
+        show(hints.popFirst() ?? LabPlayback.noMoreHints)
+        continue
+      }
       guard line.isEmpty else {
         performance.runAdHocCommand(line, at: machine).forEach(show)
         continue

@@ -90,7 +90,7 @@ struct MarkdownRenderer {
   /// Parses inline Markdown into styled characters. Unclosed markup stays literal, and a link becomes its text.
   private func parseInlineMarkup(_ text: String, style: PresenterTerminal.Style = .plain) -> [StyledCharacter] {
     var found: [StyledCharacter] = []
-    var rest = text[...]
+    var rest = InlineElement.split(text).map(Self.terminalSource).joined()[...]
     func enclosedText(between opening: String, and closing: String) -> String? {
       let inside = rest.dropFirst(opening.count)
       guard rest.hasPrefix(opening), inside.first != " ", let end = inside.firstRange(of: closing) else { return nil }
@@ -114,6 +114,15 @@ struct MarkdownRenderer {
       }
     }
     return found
+  }
+
+  /// Returns an element's Markdown without what only the dashboard can show.
+  private static func terminalSource(of element: InlineElement) -> String {
+    switch element.kind {
+    case .picture(let description, let target): "(picture: \(description.isEmpty ? target : description))"
+    case .tag(let name) where MarkdownLinter.renderedTags.contains(name): name == "kbd" ? "" : " "
+    case .text, .code, .link, .tag: element.source
+    }
   }
 
   private func columnWidth(of characters: [StyledCharacter]) -> Int {

@@ -4,7 +4,7 @@ import SimBase
 /// One step of `lab play`: showing prose, running a command, writing a file, or starting or checking an exercise.
 struct PlaybackStep {
   enum Kind {
-    /// Prose, up to the next item or section.
+    /// A question, its answer, or the prose up to the next item, question or section.
     case passage([String])
     /// A command of the lab file that is not part of a check or a solution.
     case command(LabCommand)
@@ -33,7 +33,7 @@ struct PlaybackStep {
 }
 
 extension LabDocument {
-  /// The lab's steps in playing order, with each solution placed at its check.
+  /// The lab's steps in playing order, with each solution placed at its check. The set-up is not among them.
   var playbackSteps: [PlaybackStep] {
     var cues: [PlaybackStep] = []
     var unread = prose[...]
@@ -45,11 +45,19 @@ extension LabDocument {
         cues.append(PlaybackStep(kind: .passage(lines), line: first))
       }
     }
+    var passages = questionPassages[...]
+    func appendTextSteps(beforeLine end: Int) {
+      while let passage = passages.first, passage.line < end {
+        appendProseSteps(beforeLine: passage.line)
+        cues.append(passages.removeFirst())
+      }
+      appendProseSteps(beforeLine: end)
+    }
     func appendSteps(_ kinds: [PlaybackStep.Kind], line: Int) {
-      appendProseSteps(beforeLine: line)
+      appendTextSteps(beforeLine: line)
       cues += kinds.map { PlaybackStep(kind: $0, line: line) }
     }
-    for item in items {
+    for item in items.dropFirst(setupItemCount) {
       switch item {
       case .command(let command): appendSteps([.command(command)], line: command.line)
       case .check(let check):
@@ -57,12 +65,12 @@ extension LabDocument {
         appendSteps([.exercise(check)] + solutionCues + [.verdict(check)], line: check.line)
       case .file(let file):
         let closingFence = file.line + file.text.utf8.count { $0 == UInt8(ascii: "\n") } + 1
-        appendProseSteps(beforeLine: closingFence + 1)
+        appendTextSteps(beforeLine: closingFence + 1)
         appendSteps([.file(file)], line: file.line)
       case .solution, .wrong: break
       }
     }
-    appendProseSteps(beforeLine: .max)
+    appendTextSteps(beforeLine: .max)
     return cues
   }
 

@@ -1,7 +1,7 @@
 import SimBase
 
-/// A piece of a line of Markdown. The sources of a line's spans, joined, are the line.
-struct MarkdownSpan: Equatable {
+/// A piece of a line of Markdown. The sources of a line's elements, joined, are the line.
+struct InlineElement: Equatable {
   enum Kind: Equatable {
     case text
     case code(String)
@@ -14,29 +14,29 @@ struct MarkdownSpan: Equatable {
   var kind: Kind
   var source: String
 
-  /// The longest span in bytes. It bounds the cost of a mark that is never closed.
+  /// The longest element in bytes. It bounds the cost of a mark that is never closed.
   private static let maximumLength = 2_000
 
-  static func split(_ line: String) -> [MarkdownSpan] {
+  static func split(_ line: String) -> [InlineElement] {
     let bytes = Array(line.utf8)
-    var spans: [MarkdownSpan] = []
+    var elements: [InlineElement] = []
     var textStart = 0
     var index = 0
     while index < bytes.count {
-      guard let (kind, end) = parseSpan(at: bytes[index...].prefix(maximumLength)) else {
+      guard let (kind, end) = parseElement(at: bytes[index...].prefix(maximumLength)) else {
         index += bytes[index] == UInt8(ascii: "\\") ? 2 : 1
         continue
       }
-      if textStart < index { spans.append(MarkdownSpan(kind: .text, source: decode(bytes[textStart..<index]))) }
-      spans.append(MarkdownSpan(kind: kind, source: decode(bytes[index..<end])))
+      if textStart < index { elements.append(InlineElement(kind: .text, source: decode(bytes[textStart..<index]))) }
+      elements.append(InlineElement(kind: kind, source: decode(bytes[index..<end])))
       index = end
       textStart = end
     }
-    if textStart < bytes.count { spans.append(MarkdownSpan(kind: .text, source: decode(bytes[textStart...]))) }
-    return spans
+    if textStart < bytes.count { elements.append(InlineElement(kind: .text, source: decode(bytes[textStart...]))) }
+    return elements
   }
 
-  private static func parseSpan(at bytes: ArraySlice<UInt8>) -> (kind: Kind, end: Int)? {
+  private static func parseElement(at bytes: ArraySlice<UInt8>) -> (kind: Kind, end: Int)? {
     switch bytes.first {
     case UInt8(ascii: "`"): parseCode(at: bytes)
     case UInt8(ascii: "<"): parseTag(at: bytes)

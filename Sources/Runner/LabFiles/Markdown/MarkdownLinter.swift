@@ -1,0 +1,77 @@
+import OSSupport
+import SimBase
+
+/// Finds what the dashboard cannot show in a lesson's text: missing pictures, dead links and HTML.
+package struct MarkdownLinter {
+  /// The HTML elements that the dashboard renders.
+  static let renderedTags: Set<String> = ["details", "summary", "br", "kbd"]
+
+  private let document: LabDocument
+  private let file: String
+  private let readBuiltInLesson: (_ name: String) -> [UInt8]?
+  private var folder: String { Files.parentFolder(of: file) }
+
+  package init(_ document: LabDocument, file: String, readBuiltInLesson: @escaping (_ name: String) -> [UInt8]?) {
+    self.document = document
+    self.file = file
+    self.readBuiltInLesson = readBuiltInLesson
+  }
+
+  /// One line for each problem, with its file and line.
+  package var warnings: [String] {
+    document.inlineElements.compactMap { line, element in
+      problem(with: element).map { "\(file):\(line): warning: \($0)".printable }
+    }
+  }
+
+  private func problem(with element: InlineElement) -> String? {
+    switch element.kind {
+    case .text, .code: return nil
+    case .tag(let name):
+      if Self.renderedTags.contains(name) || element.source.hasPrefix("</") { return nil }
+      return "the HTML tag <\(name)> will be shown as text: write Markdown instead"
+    case .picture(_, let target):
+      do { _ = try LabPicture(target: target, inFolder: folder) } catch {
+        return "the picture \(target) will not be shown: \(error)"
+      }
+      return nil
+    case .link(_, let target):
+      return problem(withLinkTo: LinkTarget(target)).map { "the link to \(target) will not work: \($0)" }
+    }
+  }
+
+  private func problem(withLinkTo target: LinkTarget) -> String? {
+    if target.isWebURL { return nil }
+    if target.path.isEmpty { return problem(withAnchor: target.fragment, in: document) }
+    guard !target.isURL, target.path.lowercased().hasSuffix(".lab.md") else {
+      return "a link can lead to an http or https URL, to a #heading, or to another lesson's .lab.md file"
+    }
+    let bytes: [UInt8]
+    do { bytes = try ConfinedFolder(path: folder).read(target.path, maximumMiB: 1) } catch {
+      guard let builtIn = readBuiltInLesson(target.path) else { return error.description }
+      bytes = builtIn
+    }
+    do { return problem(withAnchor: target.fragment, in: try LabDocument(DecodedTextFile(bytes))) } catch {
+      return "its line \(error.line) is invalid: \(error.message)"
+    }
+  }
+
+  private func problem(withAnchor anchor: String, in lesson: LabDocument) -> String? {
+    let anchors = lesson.headingAnchors
+    if anchor.isEmpty || anchors.contains(anchor.lowercased()) { return nil }
+    return "there is no such heading"
+      + (closestMatch(to: anchor, among: anchors).map { "; did you mean #\($0)?" } ?? "")
+  }
+}
+
+extension LabDocument {
+  /// The anchor of each heading, formed as on GitHub: `## Lose one!` is `lose-one`.
+  fileprivate var headingAnchors: [String] {
+    let lines = prose.map { source.lines[$0 - 1].text }
+    let codeLines = CodeFence.indicesOfCodeBlocks(in: lines)
+    return lines.indices.filter { !codeLines.contains($0) && lines[$0].hasPrefix("#") }.map { index in
+      let title = lines[index].drop { $0 == "#" }.trimmed().lowercased()
+      return title.filter { $0.isLetter || $0.isNumber || " -_".contains($0) }.replacing(" ", with: "-")
+    }
+  }
+}
