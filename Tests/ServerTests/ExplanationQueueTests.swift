@@ -16,7 +16,7 @@ import Testing
   init() throws {
     lab = try TestLab(nodes: 2, managers: 1, isReal: true)
     try lab.onLoop { [gate] server in
-      server.explanations.explain = { [explain = server.explanations.explain] subject, copy, isCancelled in
+      server.explanations.job = { [explain = server.explanations.job] subject, copy, isCancelled in
         gate.wait()
         return try explain(subject, copy, isCancelled)
       }

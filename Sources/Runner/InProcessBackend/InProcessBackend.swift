@@ -60,10 +60,10 @@ package final class InProcessBackend: ClusterBackend {
     if managers > 0 { try simulation.setUpSwarm(managers: managers) }
   }
 
-  /// Creates a backend that continues from a snapshot of a simulation to which no node has been added.
-  init(continuing snapshot: Simulation) {
+  /// Creates a backend that continues from a snapshot of a simulation. By default, all its nodes count as initial.
+  package init(continuing snapshot: Simulation, firstNodeNames: [String]? = nil) {
     simulation = snapshot
-    firstNodeNames = snapshot.world.hosts.map { snapshot.world.plan.nodes[$0.index].name }
+    self.firstNodeNames = firstNodeNames ?? snapshot.world.hosts.map { snapshot.world.plan.nodes[$0.index].name }
   }
 
   /// Restores a snapshot of the simulation, and resumes the clock.

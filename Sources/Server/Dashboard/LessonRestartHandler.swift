@@ -1,15 +1,9 @@
 import EmbeddedFiles
 import EngineTypes
 import HTTP
+import LabStore
 import NIOCore
-import OSSupport
 import SimBase
-
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
 
 /// Handles the dashboard's request to replace the lab with a new one for a lesson. It runs `swarmlab renew` in a
 /// separate process, which keeps running after this server exits.
@@ -19,23 +13,21 @@ final class LessonRestartHandler {
 
   init(loop: any EventLoop) { self.loop = loop }
 
-  /// Starts replacing the lab with a new lab for a built-in lesson. The request's `id` selects the lesson, and defaults
-  /// to the current one.
+  /// Starts replacing the lab. The request may have the `id` of a built-in lesson, or the target of a `link` in the
+  /// current lesson, and the 1-based `section` at which the new lab should be.
   func startRestart(for request: EngineRequest, from connection: HTTPConnection) {
-    guard let body = try? JSON.parse(request.body), body.fields != nil,
-      body["id"].isNull || BuiltInLabs.lessons.contains(body["id"].string ?? "")
-    else {
+    guard let arguments = (try? JSON.parse(request.body)).flatMap(Self.makeArguments) else {
       return connection.sendErrorAndClose(
-        status: 400, message: "send {} to restart the lesson, or the `id` of one that `GET about` lists")
+        status: 400,
+        message: "send {} to restart the lesson, or the `id` of one that `GET about` lists; a `section` counts from 1")
     }
     if asker != nil { return connection.sendErrorAndClose(status: 409, message: "the lab is already being recreated") }
     asker = connection
-    let arguments = ["swarmlab", "renew"] + [body["id"].string].compactMap { $0 }
-    loop.runOnSeparateThread { try Self.runAndCaptureStderr(arguments: arguments) }.assumeIsolated().whenComplete {
+    loop.runOnSeparateThread { try HelperCommand.runReturningFailure(arguments) }.assumeIsolated().whenComplete {
       [self] result in
       // The child exited without stopping this server, so it has failed.
       switch result {
-      case .success(let text): asker.take()?.sendErrorAndClose(status: 409, message: text)
+      case .success(let text): asker.take()?.sendErrorAndClose(status: 409, message: text ?? "the lab was not recreated")
       case .failure(let error): asker.take()?.sendErrorAndClose(status: 500, message: "\(error)")
       }
     }
@@ -45,18 +37,22 @@ final class LessonRestartHandler {
   /// this server to stop.
   func respondToPendingRestartRequest() { asker.take()?.respond(json: [:]) }
 
-  private static func runAndCaptureStderr(arguments: [String]) throws -> String {
-    let (reading, writing) = try ChildProcess.makePipe()
-    defer { close(reading) }
-    let child: pid_t
-    do {
-      defer { close(writing) }
-      child = try ChildProcess.spawn(
-        CurrentProcess.executable, commandLine: arguments, fileDescriptors: [nil, nil, writing])
+  /// Returns the command line for a request's body, or nil if the body is invalid.
+  private static func makeArguments(for body: JSON) -> [String]? {
+    guard body.fields != nil else { return nil }
+    var arguments = ["renew"]
+    if !body["id"].isNull {
+      guard let id = body["id"].string, BuiltInLabs.lessons.contains(id) else { return nil }
+      arguments.append(id)
     }
-    defer { ChildProcess.killAndReap(child) }
-    var text: [UInt8] = []
-    while let more = try? Files.readChunk(fromDescriptor: reading), !more.isEmpty { text += more }
-    return String(decoding: text, as: UTF8.self).trimmed()
+    if !body["link"].isNull {
+      guard let link = body["link"].string, link.lowercased().hasSuffix(".md"), !link.utf8.contains(0) else { return nil }
+      arguments.append("--link=" + link)
+    }
+    if !body["section"].isNull {
+      guard let section = body["section"].int, section >= 1 else { return nil }
+      arguments.append("--section=\(section)")
+    }
+    return arguments
   }
 }

@@ -85,6 +85,7 @@ extension LabServer: HTTPService {
   package func clientDidDisconnect(from connection: HTTPConnection) {
     connection.receiver.take()?.close()
     waiting.removeAll { $0.connection === connection }
+    exerciseChecks?.cancelRequest(of: connection)
     explanations.cancelRequest(of: connection)
     if jump?.connection === connection { endClockAdvance() }  // ^C ends an `advance` where it has got to.
     guard let id = connection.request else { return }

@@ -18,6 +18,7 @@ import World
 /// | `POST /clock/rewind` with `{"by":D}`, `{"to":D}`, `{"undo":true}` or `{}` | back in time; `{}` to before the last command |
 /// | `POST /save {"at":D}` | the lab as one file (`SavedLab`), by default as it is now |
 /// | `GET /scene`, `POST /explain {"name":N}` | the rows of the feed's `scene`; why something is as it is (`Explanation`) |
+/// | `POST /check {"exercise":N}` | checks an exercise of the lesson on a copy of the lab: `passed`, `unmetGoals` |
 /// | `GET /specs` | the specs of the swarm's objects (`SwarmSpecExporter`), for `diff` |
 /// | `POST /wait {"for":D}` | responds once this much virtual time has passed |
 /// | `POST /chaos {"words":[…]}`, `GET /chaos` | injects a fault (`moot` and `reason` if it has no effect); lists the active faults |
@@ -55,6 +56,8 @@ extension LabServer: DashboardServerDelegate {
     case ("GET", "/scene"): sendCurrentTimelineFrame(to: connection)
     case ("GET", "/specs"): handleSwarmSpecsRequest(from: connection)
     case ("POST", "/explain"): explanations.add(subject: body["name"].string ?? "", from: connection)
+    case ("POST", "/check") where exerciseChecks != nil:
+      exerciseChecks?.add(subject: body["exercise"].string ?? "", from: connection)
     case ("POST", "/wait"): handleWaitRequest(duration: body["for"].string, from: connection)
     case ("GET", "/chaos"): sendJSONResponse(to: connection, body: faultsJSON)
     case ("POST", "/chaos"):

@@ -132,6 +132,7 @@ extension LabServer {
     waiting = []
     pausedClients = [:]
     for id in open.keys { unregisterRequest(id) }
+    exerciseChecks?.abortAll(status: 409, message: reason)
     explanations.abortAll(status: 409, message: reason)
     for sleeper in sleepers { sendErrorResponse(to: sleeper.connection, status: 409, message: reason) }
     for reply in open.values { reply.abortRequestWithError(reason) }

@@ -2,6 +2,7 @@ import BuildKit
 import Dashboard
 import EngineAPI
 import EngineTypes
+import Explain
 import HTTP
 import LabStore
 import NIOCore
@@ -46,7 +47,11 @@ package final class LabServer {
   /// The rewinder that restores earlier states of the lab, or nil if the lab cannot be rewound.
   var rewinder: LabRewinder?
   /// The `explain` requests that are running or waiting.
-  private(set) lazy var explanations: ExplanationQueue = ExplanationQueue(world: world, loop: loop)
+  private(set) lazy var explanations: SimulationCopyQueue = SimulationCopyQueue(world: world, loop: loop) {
+    try Explanation(of: $0, in: $1, isCancelled: $2).json
+  }
+  /// The queue of `POST /check` requests; nil in a lab with real containers, which cannot be copied.
+  var exerciseChecks: SimulationCopyQueue?
   /// The requests that await a response and are provisionally recorded as undoable changes. A request's record is
   /// removed if the request turns out to have no effect.
   var pendingChanges: [RequestID: UndoableCommandLog.TentativeChange] = [:]
@@ -444,6 +449,7 @@ package final class LabServer {
   package func shutDownAndPersist() throws(LabError) {
     wake?.cancel()
     isPumping = true
+    exerciseChecks?.abortAll(status: 503, message: "the lab is stopping")
     explanations.abortAll(status: 503, message: "the lab is stopping")
     dashboard?.stop()
     world.shutDown()

@@ -4,6 +4,8 @@ import LabStore
 import NIOCore
 import NIOPosix
 import OSSupport
+import EngineTypes
+import Simulation
 import PortProxy
 import RealContainers
 import SimBase
@@ -17,16 +19,21 @@ import SwarmNode
 
 /// The main routine of a lab's server: opens the folder, binds the sockets and serves until it is stopped.
 public struct LabServerMain: Sendable {
+  /// Checks an exercise of a lab's lesson on a copy of its simulation. Lessons belong to a later layer.
+  public typealias ExerciseChecker = @Sendable (_ exercise: String, _ copy: Simulation, LabFolder) throws -> JSON
+
   private let folder: LabFolder
+  private let checkExercise: ExerciseChecker
   private let report: @Sendable (String) -> Void
   private let remark: @Sendable (String) -> Void
 
   /// Creates the entry point of a lab's server. `report` receives startup progress messages. `remark` receives notices
   /// for the user.
   public init(
-    _ folder: LabFolder, report: @escaping @Sendable (String) -> Void, remark: @escaping @Sendable (String) -> Void
+    _ folder: LabFolder, checkExercise: @escaping ExerciseChecker, report: @escaping @Sendable (String) -> Void, remark: @escaping @Sendable (String) -> Void
   ) {
     self.folder = folder
+    self.checkExercise = checkExercise
     self.report = report
     self.remark = remark
   }
@@ -110,6 +117,11 @@ public struct LabServerMain: Sendable {
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
     server.laptopFiles.attachToLab(in: folder, existingMountSources: lab.world.bindMountedHostPaths())
     if plan.isConfined { server.unreadLimit = StudentLimits.unreadBytes }
+    if plan.real == nil {
+      server.exerciseChecks = SimulationCopyQueue(world: lab.world, loop: loop) { exercise, copy, _ in
+        try checkExercise(exercise, copy, folder)
+      }
+    }
     server.end = { kill(getpid(), SIGTERM) }
     return server
   }

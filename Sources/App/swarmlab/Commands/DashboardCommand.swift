@@ -18,8 +18,12 @@ struct DashboardCommand: ParsableCommand {
   @Argument(help: "A lab file to show beside the terminals. The lab remembers it.") var file: String?
 
   func run() throws {
-    let address = try DashboardCommand.fetchDashboardURL(of: lab.existingLabFolder())
-    try file.map(LabFileLoader.readLesson)?.save(in: lab.existingLabFolder())
+    let folder = try lab.existingLabFolder()
+    let address = try DashboardCommand.fetchDashboardURL(of: folder)
+    if let lesson = try file.map(LabFileLoader.readLesson) {
+      try lesson.save(in: folder)
+      try LiveLabSession.prepareLab(folder, for: lesson)
+    }
     CommandLineIO.printLine(address)
     if !noOpen, CommandLineIO.isInteractive, let opener = DashboardCommand.opener.flatMap(CommandLineIO.executablePath)
     {

@@ -149,13 +149,14 @@ struct LessonLabNameOption: ParsableArguments {
     throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")
   }
 
-  /// Checks that the running lab is suitable for the lesson, stores the lesson in the lab's folder, and opens a
-  /// session.
+  /// Checks that the running lab is suitable for the lesson, stores the lesson in the lab's folder, runs its set-up,
+  /// and opens a session.
   static func openSession(in folder: LabFolder, for lesson: Lesson) throws -> LiveLabSession {
     let session = try LiveLabSession(folder, lesson: lesson)
     session.observeWaits(with: PausedClockWarningPrinter.makePausedClockObserver(of: folder))
     try session.throwIfLabDoesNotMatchLesson()
     try lesson.save(in: folder)
+    try session.runSetup()
     return session
   }
 }

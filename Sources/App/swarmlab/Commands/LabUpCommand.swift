@@ -127,10 +127,15 @@ struct LabUpCommand: ParsableCommand {
     folder.waitUntilStopped()
     if folder.isRunning, managers != nil || workers != nil, try tryAddMissingNodes(folder) { return }
     let lessonFile = try lesson.map(LabFileLoader.readLesson)
-    func migrateTerminalFilesAndCallReady(_ plan: LabConfiguration, isNew: Bool) {
+    var hasSetupFailed = false
+    func finishStarting(_ plan: LabConfiguration, isNew: Bool) {
       // A session moves the files that an earlier build kept at the nodes' prompts.
       do { if Files.exists(folder.progressPath) { _ = try LiveLabSession(folder, lesson: nil) } } catch {
         CommandLineIO.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
+      }
+      do { if let lessonFile { try LiveLabSession.prepareLab(folder, for: lessonFile) } } catch {
+        CommandLineIO.writeError("swarmlab: \(error)")
+        hasSetupFailed = true
       }
       ready(folder, plan, isNew)
     }
@@ -145,11 +150,11 @@ struct LabUpCommand: ParsableCommand {
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = LabServerMain(
-          try folder.enterAsWorkingDirectory(), report: { CommandLineIO.writeError($0) },
+          try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run, report: { CommandLineIO.writeError($0) },
           remark: { CommandLineIO.writeError($0) }
         )
         try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: true) {
-          migrateTerminalFilesAndCallReady(plan, isNew: isNew)
+          finishStarting(plan, isNew: isNew)
         }
       } else {
         try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
@@ -159,7 +164,7 @@ struct LabUpCommand: ParsableCommand {
           try ComposeNonNodeServices(file: file, services: nonNodeServiceNames(in: file)).startServices(
             forLab: folder)
         }
-        migrateTerminalFilesAndCallReady(plan, isNew: isNew)
+        finishStarting(plan, isNew: isNew)
         if !isNew { _ = try tryAddMissingNodes(folder) }
       }
     } catch {
@@ -167,6 +172,7 @@ struct LabUpCommand: ParsableCommand {
       if isNew && !isInterruption(error) { removeFailedLab(folder, isCopyOfAnotherLab: saved != nil) }
       throw error
     }
+    if hasSetupFailed { throw ExitCode.failure }
   }
 
   private func nonNodeServiceNames(in file: String) throws -> [String] {

@@ -17,19 +17,22 @@ struct RecreateLabCommand: ParsableCommand {
     commandName: "renew", abstract: "Recreate a lab for a lesson. The lab's server runs this.", shouldDisplay: false)
 
   @Argument var lesson: String?
+  @Option var link: String?
+  @Option var section: Int?
 
   func run() throws {
     // The server reads this process's standard error, and is stopped during the command.
     signal(SIGPIPE, SIG_IGN)
     let folder = try LabFolder.fromCurrentDirectory()
-    let lesson = try LessonLabNameOption.loadLesson(lesson, of: folder)
+    var lesson = try LessonLabNameOption.loadLesson(lesson, of: folder)
+    if let link { lesson = try lesson.linkedLesson(at: link) }
     setenv("SWARMLAB_HOME", folder.folders.state, 1)
     chdir(folder.folders.state)
-    try RecreateLabCommand.recreateLab(folder, for: lesson)
+    try RecreateLabCommand.recreateLab(folder, for: lesson, section: section)
   }
 
   /// Replaces the lab with a new one that has the lesson's required nodes. The dashboard's URL stays the same.
-  static func recreateLab(_ folder: LabFolder, for lesson: Lesson) throws {
+  static func recreateLab(_ folder: LabFolder, for lesson: Lesson, section: Int? = nil) throws {
     try folder.folders.createDirectories()
     let old = try? folder.readConfiguration()
     // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
@@ -39,11 +42,12 @@ struct RecreateLabCommand: ParsableCommand {
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
     let page = try? Files.read(folder.dashboardPath)
     let hadShell = Files.exists(folder.shellPath)
-    try lesson.recreateLab(in: folder, plan: plan) {
+    let failure = try lesson.recreateLab(in: folder, plan: plan, section: section) {
       try old?.realEngine?.removeLabResources()
       if hadShell { try BuiltInProgramSymlinks.createLinks(in: folder) }
       if let page { try Files.write(page, to: folder.dashboardPath) }
     }
+    if let failure { throw LabError.refused(failure) }
   }
 }
 

@@ -3,6 +3,7 @@ import ClusterControl
 import LabClient
 import LabServer
 import LabStore
+import Lessons
 import OSSupport
 import SimBase
 
@@ -30,7 +31,7 @@ struct ServeLabCommand: ParsableCommand {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = LabServerMain(
-        try folder.enterAsWorkingDirectory(), report: { ServeLabCommand.sendStartupStatusToParent("progress \($0)") },
+        try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run, report: { ServeLabCommand.sendStartupStatusToParent("progress \($0)") },
         remark: {
           CurrentProcess.log($0)
           ServeLabCommand.sendStartupStatusToParent("remark \($0)")

@@ -66,41 +66,96 @@ package struct Lesson: Equatable, Sendable {
     String(FNV.hash(path + "\0" + text), radix: 16)
   }
 
-  /// Stores this lesson as the lab's current lesson.
+  /// Stores this lesson as the lab's current lesson. The student's responses stay if it is the same lesson, in either
+  /// language.
   package func save(in folder: LabFolder) throws(LabError) {
-    let text = document.source.text
-    let stored: JSON = [
-      "path": .string(path), "text": .string(text), "checksum": .string(Self.checksum(of: text, at: path)),
-    ]
-    try Files.write(Array(stored.text.utf8), to: folder.lessonPath)
+    try write(with: LessonResponses(to: self, in: folder), to: folder)
   }
 
-  /// Creates a new lab for this lesson, replacing any existing one. `prepare` runs after the old lab is removed.
-  package func recreateLab(in folder: LabFolder, plan: LabConfiguration, prepare: () throws -> Void) throws {
+  func write(with responses: LessonResponses, to folder: LabFolder) throws(LabError) {
+    let text = document.source.text
+    var fields = [
+      JSON.Field("path", .string(path)), JSON.Field("text", .string(text)),
+      JSON.Field("checksum", .string(Self.checksum(of: text, at: path))),
+    ]
+    if responses != LessonResponses() { fields.append(JSON.Field("responses", responses.json)) }
+    try Files.write(Array(JSON.object(fields).text.utf8), to: folder.lessonPath)
+  }
+
+  /// Creates a new lab for this lesson, replacing any existing one, and runs the set-up. `prepare` runs after the old
+  /// lab is removed.
+  ///
+  /// With a 1-based `section`, the lesson runs up to that section, and the student's responses are kept. Returns a
+  /// message if the lab runs, but one of the lesson's commands has failed.
+  @discardableResult
+  package func recreateLab(
+    in folder: LabFolder, plan: LabConfiguration, section: Int? = nil, prepare: () throws -> Void
+  ) throws -> String? {
+    if let section { _ = try self.section(numbered: section) }
+    let responses = section == nil ? LessonResponses() : LessonResponses(to: self, in: folder)
     _ = try folder.stopAndRemove()
-    guard let hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock()) else {
-      throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
+    do {
+      guard let hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock()) else {
+        throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
+      }
+      try folder.create(plan)
+      try write(with: responses, to: folder)
+      try prepare()
+      try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: CurrentProcess.log)
     }
-    try folder.create(plan)
-    try save(in: folder)
-    try prepare()
-    try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: CurrentProcess.log)
+    guard hasSetup || section != nil else { return nil }
+    // The caller may be a class's server, which must not run a lesson's commands in its own process.
+    let arguments = ["prepare", "--name", folder.name] + (section.map { [String($0)] } ?? [])
+    return try HelperCommand.runReturningFailure(arguments)
+  }
+
+  var hasSetup: Bool { commands.contains(where: \.isSetup) }
+
+  /// Returns the section with a 1-based number.
+  func section(numbered number: Int) throws(LabError) -> LabSection {
+    guard number >= 1, number <= document.sections.count else {
+      throw .malformed("The lesson has \(document.sections.count) sections: give the number of one, counting from 1.")
+    }
+    return document.sections[number - 1]
   }
 
   /// The lesson's file name.
   package var id: String { String(path.split(separator: "/").last ?? "") }
 
+  /// The folder of the lesson's file; nil for a lesson that is built in, uploaded or restored from a saved lab.
+  var sourceFolder: String? { path.hasPrefix("/") ? Files.parentFolder(of: path) : nil }
+
   /// The file name without language and extension, which a lesson shares with its translations.
-  package var name: String {
-    [".md", ".lab", ".ko"].reduce(id) { $0.hasSuffix($1) ? String($0.dropLast($1.count)) : $0 }
+  package var name: String { Self.name(ofFileAt: path) }
+
+  static func name(ofFileAt path: String) -> String {
+    let file = String(path.split(separator: "/").last ?? "")
+    return [".md", ".lab", ".ko"].reduce(file) { $0.hasSuffix($1) ? String($0.dropLast($1.count)) : $0 }
   }
 
   package var isKorean: Bool { id.hasSuffix(".ko.lab.md") }
 
-  /// The built-in translation of this lesson, which has the same commands; nil if there is none.
-  var translation: Lesson? {
-    let other = path == id ? Lesson(builtIn: name + (isKorean ? ".lab.md" : ".ko.lab.md")) : nil
+  /// The lesson in the other language, which has the same commands; nil if there is none.
+  package var translation: Lesson? {
+    let file = name + (isKorean ? ".lab.md" : ".ko.lab.md")
+    let other = sourceFolder == nil ? Lesson(builtIn: file) : neighbour(at: file)
     return other?.commandHash == commandHash ? other : nil
+  }
+
+  /// Returns the lesson that a link leads to: a file in this lesson's folder, or else a built-in lesson of that name.
+  package func linkedLesson(at relativePath: String) throws(LabError) -> Lesson {
+    let file = String(relativePath.split(separator: "/").last ?? "")
+    guard let lesson = neighbour(at: relativePath) ?? Lesson(builtIn: file) else {
+      throw .refused("\(relativePath) is neither a valid lab file in this lesson's folder nor a built-in lesson.".printable)
+    }
+    return lesson
+  }
+
+  private func neighbour(at relativePath: String) -> Lesson? {
+    guard let folder = sourceFolder.map(ConfinedFolder.init), let path = try? folder.resolve(relativePath),
+      let document = try? LabDocument(DecodedTextFile(folder.read(relativePath, maximumMiB: 1))), !document.commands.isEmpty
+    else { return nil }
+    return Lesson(document, at: path)
   }
 
   package var managers: Int { document.nodes.managers }

@@ -18,7 +18,14 @@ extension LiveLabSession {
   /// and a solution runs only if its check fails. `reportProgress` is called with a line for each action.
   package func goToSection(_ step: LabSection, reportProgress: (String) -> Void) throws(LabError) {
     guard let runner else { return }
-    if position > step.firstItem {
+    let lock = try FileLock(waitingFor: backend.folder.lessonLockPath)
+    defer { withExtendedLifetime(lock) {} }
+    updateProgress { progress in
+      progress.problem = nil
+      progress.checkedItem = nil
+    }
+    defer { updateStudentResults { _ in } }
+    if position > max(step.firstItem, setupItemCount) {
       let instant = try rewindLab(beforeItemAt: step.firstItem)
       reportProgress("rewound to \(instant) s; `swarmlab clock rewind --undo` returns")
     }
@@ -42,7 +49,7 @@ extension LiveLabSession {
     if failedCommands.isEmpty { return }
     let head =
       "lab \(backend.plan.name) has come to '\(step.title)', but may differ from the text. These commands failed:"
-    throw .undecided(([head] + failedCommands + [LiveLabSession.wayOut]).joined(separator: "\n").printable)
+    throw .undecided(([head] + failedCommands + [resetHint]).joined(separator: "\n").printable)
   }
 
   /// Rewinds the lab to before the first lesson item at or after the given line.
@@ -52,8 +59,9 @@ extension LiveLabSession {
   }
 
   /// Rewinds the lab to just before the lesson item at `index`, and returns that time. It is the last time at which an
-  /// earlier item was completed before this item or any later one was.
+  /// earlier item was completed before this item or any later one was. The set-up is never undone.
   private func rewindLab(beforeItemAt index: Int) throws(LabError) -> Instant {
+    let index = max(index, setupItemCount)
     var progress = progress
     let limit = progress.instants.filter { $0.key >= index }.values.min() ?? .distantFuture
     guard let instant = progress.instants.filter({ $0.key < index && $0.value <= limit }).values.max() else {
@@ -70,39 +78,8 @@ extension LiveLabSession {
     return instant
   }
 
-  private func throwIfProgressWasNotSaved() throws(LabError) {
+  func throwIfProgressWasNotSaved() throws(LabError) {
     if storeError != nil { throw .refused("stopped here, since lab \(backend.plan.name) cannot store its progress.") }
-  }
-
-  /// Returns the lesson's next command if the user's typed script is that command, and nil otherwise.
-  func matchingNextCommand(typedAs script: String, at location: CommandLocation) -> LabCommand? {
-    func splitIntoTokens(_ script: String) -> [Substring] {
-      script.split { $0.isWhitespace || $0 == "\\" }.prefix { $0 != "#" }
-    }
-    for case .command(let command) in items.dropFirst(position) {
-      return command.machine == location
-        && splitIntoTokens(bound.substitutingBoundIDs(command.script)) == splitIntoTokens(script)
-        ? command : nil
-    }
-    return nil
-  }
-
-  /// The index of the lesson item that the student should do next.
-  ///
-  /// Students may do items out of order. The index is therefore the point that best separates the completed items from
-  /// the remaining ones.
-  var position: Int {
-    var best = (index: 0, lead: 0)
-    var lead = 0
-    for (index, item) in items.enumerated() {
-      switch item {
-      case .command, .file: lead += done.contains(index) ? 2 : -1
-      case .check: lead += done.contains(index) ? 1 : 0
-      case .solution, .wrong: break
-      }
-      if lead > best.lead { best = (index + 1, lead) }
-    }
-    return best.index
   }
 
   /// Runs a command while fast-forwarding the clock. Returns a message if the command fails. Throws if the swarm is
@@ -124,7 +101,7 @@ extension LiveLabSession {
     if command.acceptsExit(with: status) || outputContains(anyOf: "already", "AlreadyExists", "File exists") {
       return []
     }
-    let message = lines.dropLast().last { !$0.isEmpty } ?? lines.last ?? ""
+    let message = step.errorMessage
     // Later commands would fail too. Stop before this one, so that the user can continue after repairing the lab.
     if status == nil
       || outputContains(anyOf: "Cannot connect to the Docker daemon", "does not have a leader", "DeadlineExceeded")
@@ -141,7 +118,10 @@ extension LiveLabSession {
     throws(LabError)
   {
     var finding = runner.evaluateCheck(check, fastForwardingAfter: .zero)
-    if !finding.isPassed, let solution = lesson?.document.solution(of: check) {
+    if finding.isPassed {
+      updateStudentResults { $0.recordCheckResult(finding, isAutomatic: true) }
+    } else if let solution = lesson?.document.solution(of: check) {
+      updateStudentResults { $0.recordSolutionUse(forExercise: check.name) }
       for command in solution.commands {
         _ = try runWithClockFastForwarded(command, using: runner, reportProgress: reportProgress)
       }
@@ -157,9 +137,7 @@ extension LiveLabSession {
     reportProgress(finding.text)
   }
 
-  private static let wayOut = "`swarmlab lab goto --fresh …` recreates the lab, and discards its changes."
-
   private func makeErrorWithResetHint(_ reason: String) -> LabError {
-    .refused("\(reason)\n\(LiveLabSession.wayOut)".printable)
+    .refused("\(reason)\n\(resetHint)".printable)
   }
 }

@@ -8,17 +8,7 @@ import SimBase
 extension LiveLabSession {
   /// A matcher that maps the IDs written in the lesson to the IDs in the running lab. The mapping comes from the most
   /// recent output of the lesson's commands.
-  var bound: OutputMatcher {
-    var unifier = OutputMatcher()
-    for (index, command) in (lesson?.commands ?? []).enumerated() {
-      guard let printed = progress.printed[index],
-        !unifier.matches(expected: command.expected, actual: printed, isUnordered: command.isUnordered)
-      else { continue }
-      // A running lab's output may differ from the lesson's. The lines that do match still provide bindings.
-      for line in command.expected { _ = unifier.matches(expected: [line, "..."], actual: printed, isUnordered: true) }
-    }
-    return unifier
-  }
+  var bound: OutputMatcher { lesson?.bindIDs(to: progress.printed) ?? OutputMatcher() }
 
   /// Returns a matcher that maps the IDs in the lab file to the running lab's IDs. Any join tokens in `text` are looked
   /// up on the nodes, because the user may have created the swarm by hand.
@@ -45,5 +35,20 @@ extension LiveLabSession {
       let tokens = command.script.split { !$0.isLetter && $0 != "-" }
       return tokens.drop { $0 != "join-token" }.contains("manager") ? "Manager" : "Worker"
     }
+  }
+}
+
+extension Lesson {
+  /// Returns a matcher that maps the lesson's IDs to those in the commands' outputs, which are keyed by command index.
+  func bindIDs(to outputs: [Int: [String]]) -> OutputMatcher {
+    var unifier = OutputMatcher()
+    for (index, command) in commands.enumerated() {
+      guard let printed = outputs[index],
+        !unifier.matches(expected: command.expected, actual: printed, isUnordered: command.isUnordered)
+      else { continue }
+      // A running lab's output may differ from the lesson's. The lines that do match still provide bindings.
+      for line in command.expected { _ = unifier.matches(expected: [line, "..."], actual: printed, isUnordered: true) }
+    }
+    return unifier
   }
 }

@@ -26,6 +26,10 @@ package final class LiveLabSession: LessonProgressStore {
   private(set) var storeError: LabError?
   /// A callback that warns the user when lesson progress could not be saved.
   var warn: (String) -> Void = CurrentProcess.log
+  /// The remedy that errors suggest when the lab cannot be moved to a step.
+  var resetHint: String = "`swarmlab lab goto --fresh …` recreates the lab, and discards its changes."
+  /// A number that grows whenever a command has ended, a file was saved, or another session has made progress.
+  private(set) var activityCount: Int = 0
 
   package init(_ folder: LabFolder, lesson: Lesson?) throws(LabError) {
     backend = try RunningLabBackend(folder)
@@ -67,6 +71,8 @@ package final class LiveLabSession: LessonProgressStore {
     stored.progress.lesson == lesson?.commandHash ? stored.progress : .init(lesson: lesson?.commandHash ?? "")
   }
   var done: Set<Int> { progress.done }
+  /// The first lines of the completed items.
+  var doneLines: Set<Int> { Set(items.indices.filter(done.contains).map { items[$0].firstLine }) }
 
   /// The reason why the lab cannot run the lesson; nil if it can.
   var mismatch: String? {
@@ -121,6 +127,7 @@ package final class LiveLabSession: LessonProgressStore {
     }
     stored = read
     stamp = present
+    activityCount += 1
   }
 
   /// Persists the state of the shells, and marks `item` as completed.
@@ -135,6 +142,7 @@ package final class LiveLabSession: LessonProgressStore {
       }
       progress.done.insert(index)
       progress.instants[index] = now
+      if item?.command != nil { progress.checkedItem = nil }
       doneAt = now
     }
     if case .command(let command) = item, !printed.isEmpty, let index = lesson?.commands.firstIndex(of: command) {
@@ -143,7 +151,17 @@ package final class LiveLabSession: LessonProgressStore {
     saveProgress(progress, at: doneAt)
   }
 
+  /// Changes the stored progress, unless the lab does not match the lesson.
+  func updateProgress(_ change: (inout StoredLessonProgress.LessonItemProgress) -> Void) {
+    reloadProgress()
+    guard mismatch == nil else { return }
+    var progress = progress
+    change(&progress)
+    saveProgress(progress)
+  }
+
   func saveProgress(_ progress: StoredLessonProgress.LessonItemProgress, at instant: Instant? = nil) {
+    activityCount += 1
     var next = stored
     if progress != self.progress { next.progress = progress }
     for (machine, session) in prompts.sessions { next.prompts[machine] = session.state }

@@ -18,6 +18,10 @@ struct StoredLessonProgress: Equatable {
     /// The time at which each lesson item was first completed, by item index. The special key `beginning` holds the
     /// time at which the lesson started.
     var instants: [Int: Instant] = [:]
+    /// The index of the exercise that the student checked last, unless a command of the lesson has been completed since.
+    var checkedItem: Int?
+    /// Why the set-up, or the last move to a step, has failed.
+    var problem: String?
 
     static let beginning: Int = -1
   }
@@ -35,6 +39,8 @@ struct StoredLessonProgress: Equatable {
     guard let stored = try? JSON.parse(text) else { return }
     progress.lesson = stored["book"].string ?? ""
     progress.done = Set((stored["done"].array ?? []).compactMap { $0.int.map(Int.init) })
+    progress.checkedItem = stored["checked"].int.map(Int.init)
+    progress.problem = stored["problem"].string
     for item in stored["printed"].array ?? [] { progress.printed[Int(item[0].int ?? 0)] = item[1].strings }
     for item in stored["instants"].array ?? [] {
       progress.instants[Int(item[0].int ?? 0)] = Instant(nanoseconds: item[1].int ?? 0)
@@ -67,6 +73,8 @@ struct StoredLessonProgress: Equatable {
       "book": .string(progress.lesson), "done": .array(progress.done.map { .int(Int64($0)) }),
       "printed": .array(progress.printed.map { [.int(Int64($0)), .stringArray($1)] }), "seats": .array(prompts),
       "instants": .array(progress.instants.map { [.int(Int64($0)), .int($1.nanoseconds)] }),
+      "checked": progress.checkedItem.map { .int(Int64($0)) } ?? .null,
+      "problem": progress.problem.map(JSON.string) ?? .null,
       LessonProgressFileHistory.instantKey: .int(instant.nanoseconds),
     ]
     var archive = Archive()

@@ -132,6 +132,8 @@ public struct LabFolder: Sendable {
   public var shellPath: String { path + "/shell" }
   /// The path of the file that stores the lesson that the user is working through.
   public var lessonPath: String { path + "/book" }
+  /// The file that is locked while a process runs the lesson's set-up, or moves the lab to one of its steps.
+  package var lessonLockPath: String { lessonPath + ".lock" }
   /// The path of the file that stores the lesson's progress and the state (files and variables) of the dashboard's
   /// terminals.
   public var progressPath: String { path + "/desk" }
@@ -191,7 +193,7 @@ public struct LabFolder: Sendable {
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath,
-      lessonPath,
+      lessonPath, lessonLockPath,
       progressPath, mountsPath, socketsPointerPath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
     ]
   }

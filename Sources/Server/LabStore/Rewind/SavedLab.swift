@@ -71,6 +71,7 @@ public struct SavedLab {
   static func strippingDirectoryFromLessonPath(inJSON lesson: [UInt8]) -> [UInt8] {
     let stored = (try? JSON.parse(lesson)) ?? .null
     let name = stored["path"].string?.split(separator: "/").last ?? "lesson"
-    return Array((["path": .string(String(name)), "text": stored["text"]] as JSON).text.utf8)
+    let kept = (stored.fields ?? []).filter { ["text", "responses"].contains($0.key) }
+    return Array(JSON.object([JSON.Field("path", .string(String(name)))] + kept).text.utf8)
   }
 }

@@ -7,13 +7,13 @@ import OSSupport
 import Simulation
 import Synchronization
 
-/// Answers `explain` requests on another thread, so that the lab keeps serving clients while remedies are tried.
+/// Answers requests such as `explain` from a copy of the simulation on another thread, while the lab keeps serving.
 ///
 /// Requests run one at a time, in order of arrival. Each gets its copy of the simulation when it starts, so a waiting
 /// request holds no copy. All methods must be called on the lab's event loop.
-final class ExplanationQueue {
-  /// Explains a subject in a copy of the simulation, and may return early once `isCancelled` returns true.
-  typealias Explainer =
+final class SimulationCopyQueue {
+  /// Examines a subject in a copy of the simulation, and may return early once `isCancelled` returns true.
+  typealias Job =
     @Sendable (_ subject: String, _ copy: Simulation, _ isCancelled: @escaping () -> Bool) throws -> JSON
 
   private struct Request {
@@ -22,7 +22,7 @@ final class ExplanationQueue {
     let cancellation: Cancellation = Cancellation()
   }
 
-  /// Tells an explanation's thread that its result is no longer wanted.
+  /// Tells a job's thread that its result is no longer wanted.
   private final class Cancellation: Sendable {
     private let flag: Atomic<Bool> = Atomic(false)
 
@@ -30,8 +30,8 @@ final class ExplanationQueue {
     func request() { flag.store(true, ordering: .relaxed) }
   }
 
-  /// The function that runs on the other thread. Tests replace it to keep an explanation pending.
-  var explain: Explainer = { try Explanation(of: $0, in: $1, isCancelled: $2).json }
+  /// The function that runs on the other thread. Tests replace it to keep a request pending.
+  var job: Job
   /// Whether a thread is at work. It may still be finishing a request that was cancelled.
   private(set) var isBusy: Bool = false
   /// The requests that await a response, oldest first.
@@ -39,7 +39,8 @@ final class ExplanationQueue {
   private let world: LabServerSimulation
   private let loop: any EventLoop
 
-  init(world: LabServerSimulation, loop: any EventLoop) {
+  init(world: LabServerSimulation, loop: any EventLoop, job: @escaping Job) {
+    self.job = job
     self.world = world
     self.loop = loop
   }
@@ -47,7 +48,7 @@ final class ExplanationQueue {
   /// The number of requests that await a response.
   var count: Int { requests.count }
 
-  /// Adds a request to explain the service, task or node with this name.
+  /// Adds a request about the service, task, node or exercise with this name.
   func add(subject: String, from connection: HTTPConnection) {
     requests.append(Request(subject: subject, connection: connection))
     startNextIfIdle()
@@ -73,10 +74,10 @@ final class ExplanationQueue {
     guard !isBusy, let request = requests.first else { return }
     isBusy = true
     let copy = world.simulation.scratchCopy
-    let body = loop.runOnSeparateThread { [explain, subject = request.subject, cancellation = request.cancellation] in
+    let body = loop.runOnSeparateThread { [job, subject = request.subject, cancellation = request.cancellation] in
       // The event loop allocates from another heap, so it could not reuse what the trials have freed.
       defer { CurrentProcess.releaseFreeHeapMemoryToSystem() }
-      return Array(try explain(subject, copy, { cancellation.isRequested }).text.utf8)
+      return Array(try job(subject, copy, { cancellation.isRequested }).text.utf8)
     }
     body.assumeIsolated().whenComplete { [self] result in
       isBusy = false
@@ -92,6 +93,7 @@ final class ExplanationQueue {
       connection.sendResponse(head, body: body)
     case .failure(let error as UnknownExplanationSubjectError):
       connection.sendErrorAndClose(status: 404, message: error.message)
+    case .failure(LabError.malformed(let message)): connection.sendErrorAndClose(status: 400, message: message)
     case .failure(let error): connection.sendErrorAndClose(status: 500, message: "\(error)")
     }
   }

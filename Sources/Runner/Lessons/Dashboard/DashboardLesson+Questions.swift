@@ -1,0 +1,77 @@
+import EngineTypes
+import LabFiles
+import OSSupport
+import SimBase
+
+/// Predictions, quizzes and hints.
+extension DashboardLesson {
+  private static let maximumAnswerLength: Int = 200
+
+  /// Stores an answer, unless the question has one already.
+  func recordAnswer(_ request: JSON) throws(LabError) {
+    let lesson = try currentLesson()
+    guard let question = lesson.document.questions.first(where: { $0.name == request["question"].string }) else {
+      throw .malformed("The lesson has no such question. Load the page again.")
+    }
+    let choices = Set((request["choices"].array ?? []).map { Int($0.int ?? -1) }).sorted()
+    guard choices.allSatisfy(question.options.indices.contains), choices.isEmpty == question.options.isEmpty,
+      choices.count <= 1 || question.allowsSeveralChoices
+    else { throw .malformed("This answer does not fit the question's options. Load the page again.") }
+    let text = (request["text"].string ?? "").trimmed()
+    guard text.unicodeScalars.count <= Self.maximumAnswerLength else {
+      throw .malformed("An answer has at most \(Self.maximumAnswerLength) characters.")
+    }
+    var answer = LessonResponses.Answer(choices: choices, text: text.printable)
+    try LessonResponses.update(to: lesson, in: folder) { responses in
+      answer = responses.answers[question.name] ?? answer
+      responses.answers[question.name] = answer
+    }
+    session.updateStudentResults { $0.recordAnswer(question: question.name, choices: answer.choices, text: answer.text) }
+  }
+
+  /// Reveals the answered predictions whose block ends with a command on one of these lines.
+  func recordTestedPredictions(finishedLines: Set<Int>) {
+    guard let lesson = session.lesson else { return }
+    let tested = lesson.document.questions.filter { question in
+      guard responses.answers[question.name] != nil, let last = lesson.block(testing: question)?.last else { return false }
+      return finishedLines.contains(last.line)
+    }
+    let names = tested.map(\.name)
+    if responses.testedPredictions.isSuperset(of: names) { return }
+    do { try LessonResponses.update(to: lesson, in: folder) { $0.testedPredictions.formUnion(names) } } catch {
+      server.sendError(error.description)
+    }
+  }
+
+  /// Returns the student's answer, with its `outcome` once that may be shown. Returns nil if there is no answer.
+  func describeAnswer(to question: LabQuestion, of lesson: Lesson) -> JSON? {
+    guard let answer = responses.answers[question.name] else { return nil }
+    let isRevealed = responses.testedPredictions.contains(question.name) || lesson.block(testing: question) == nil
+    let outcome: JSON = [
+      "correct": .integers(question.options.indices.filter { question.options[$0].isCorrect }),
+      "explanation": .string(question.explanation),
+    ]
+    return [
+      "question": .string(question.name), "choices": .integers(answer.choices), "text": .string(answer.text),
+      "outcome": isRevealed ? outcome : .null,
+    ]
+  }
+
+  func revealHint(ofExercise name: String) throws(LabError) {
+    let lesson = try currentLesson()
+    var count = lesson.hints(ofExercise: name).count
+    if count == 0 { throw .refused("This exercise has no hints.") }
+    try LessonResponses.update(to: lesson, in: folder) { responses in
+      count = min(count - 1, responses.hintCounts[name] ?? 0) + 1
+      responses.hintCounts[name] = count
+    }
+    session.updateStudentResults { $0.recordHintUse(forExercise: name, count: count) }
+  }
+
+  func exerciseName(in request: JSON) throws(LabError) -> String {
+    guard let check = try currentLesson().document.checks.first(where: { $0.name == request["exercise"].string }) else {
+      throw .malformed("The lesson has no such exercise. Load the page again.")
+    }
+    return check.name
+  }
+}

@@ -1,0 +1,191 @@
+import ClusterControl
+import EngineTypes
+import LabFiles
+import LabStore
+import LiveBackend
+import OSSupport
+import SimBase
+
+/// Serves the lesson of one open dashboard page: it sends the text and the progress, and handles the page's requests.
+///
+/// | Message (`is`) | Content |
+/// |---|---|
+/// | `book` | the lesson's text, without right options, explanations and hints |
+/// | `progress` | what is done, the student's answers, and what they have revealed |
+/// | `turn` | the machine on which a clicked command is about to run |
+/// | `order` | a clicked block runs out of order: `skipped` is the line of what should have run first, if anything |
+/// | `clicked`, `arrived` | the end of a `click`; the end of a `goto` |
+final class DashboardLesson {
+  enum RequestType: String {
+    /// Runs the block, file or check that begins at `line`.
+    case click
+    /// Moves the lab to the 1-based `section`, as `lab goto` does.
+    case goto
+    /// Answers a `question` with 0-based `choices`, or with `text` if it has no options.
+    case answer
+    /// Reveals the next hint of an `exercise`.
+    case hint
+    /// Reports that the solution of an `exercise` was unfolded.
+    case solution
+    /// Asks for the picture at `target`. A `reply` with the request's `id` has its `url`, or an `error`.
+    case picture
+    /// Opens another lesson, given its `name` and its `bytes` in base 64.
+    case open
+    /// Shows the text in a `language`, `en` or `ko`, on this page only.
+    case language
+    /// Switches the lab's lesson to the other language.
+    case translate
+  }
+
+  /// Everything that a `progress` message depends on.
+  private struct PageState: Equatable {
+    var progress: StoredLessonProgress.LessonItemProgress
+    var responses: LessonResponses
+    var unmetGoalCounts: [String: Int]
+    var isPreparing: Bool
+  }
+
+  let session: LiveLabSession
+  unowned let server: DashboardTerminalServer
+  /// The blocks and moves that have not finished, in the order of their requests.
+  var jobs: [Job] = []
+  private(set) var responses: LessonResponses = LessonResponses()
+  private let checker: AutomaticChecker
+  /// The page's choice of language; nil to show the lesson as it is stored.
+  private var prefersKorean: Bool?
+  private var fileStamps: [FileChangeFingerprint?] = []
+  private var shownState: PageState?
+
+  init(_ session: LiveLabSession, server: DashboardTerminalServer) {
+    self.session = session
+    self.server = server
+    checker = AutomaticChecker(session)
+  }
+
+  var folder: LabFolder { session.backend.folder }
+
+  func runAutomaticChecks() { checker.run { !jobs.isEmpty } }
+
+  func handleRequest(_ request: JSON, ofType type: RequestType) {
+    do throws(LabError) {
+      switch type {
+      case .click: enqueue(.block(line: Int(request["line"].int ?? 0)))
+      case .goto:
+        let number = Int(request["section"].int ?? 0)
+        _ = try currentLesson().section(numbered: number)
+        enqueue(.preparation(section: number))
+      case .answer: try recordAnswer(request)
+      case .hint: try revealHint(ofExercise: exerciseName(in: request))
+      case .solution:
+        let name = try exerciseName(in: request)
+        session.updateStudentResults { $0.recordSolutionUse(forExercise: name) }
+      case .picture:
+        let result = try currentLesson().loadPicture(target: request["target"].string ?? "")
+        server.sendMessage(["is": "reply", "id": request["id"], "result": result])
+      case .open: try openUpload(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
+      case .language:
+        guard ["en", "ko"].contains(request["language"].string) else { throw .malformed("Choose `en` or `ko`.") }
+        prefersKorean = request["language"] == "ko"
+        fileStamps = []
+      case .translate:
+        guard let translation = session.lesson?.translation else { return }
+        prefersKorean = nil
+        try translation.save(in: folder)
+        session.updateStudentResults { $0.recordLanguageChoice(translation) }
+      }
+    } catch { server.sendError(error.description) }
+    sendChanges()
+  }
+
+  func currentLesson() throws(LabError) -> Lesson {
+    guard let lesson = session.lesson else { throw .refused("The lab has no lesson. Choose one under Lessons.") }
+    return lesson
+  }
+
+  private func openUpload(_ bytes: [UInt8], named name: String) throws(LabError) {
+    if session.backend.plan.isConfined { throw .refused("In a class, choose among the lessons under Lessons.") }
+    let document: LabDocument
+    do { document = try LabDocument(DecodedTextFile(bytes)) } catch {
+      throw .refused("\(name):\(error.line): \(error.message)")
+    }
+    if document.commands.isEmpty {
+      throw .refused("\(name) is not a lab file: it has no block that begins with ```console.")
+    }
+    // Keep only a name, never a path: the lab would read the host's file at that path.
+    try Lesson(document, at: String(name.unicodeScalars.filter { $0 != "/" })).save(in: folder)
+  }
+
+  // MARK: Updates
+
+  /// Notifies the page when the lesson or its progress has changed. The change may come from `lab goto`, from another
+  /// page, or from an edit of the lesson's file.
+  func sendChanges() {
+    reloadLesson()
+    session.reloadProgress()
+    guard let lesson = session.lesson else { return }
+    if shownState?.progress != session.progress {
+      if shownState != nil { session.updateStudentResults { _ in } }
+      server.resendPrompts()
+      if session.needsSetup, !jobs.contains(.preparation(section: nil)) { enqueue(.preparation(section: nil)) }
+    }
+    if shownState?.progress != session.progress || shownState?.responses != responses {
+      recordTestedPredictions(finishedLines: session.doneLines)
+      reloadLesson()
+    }
+    let state = PageState(
+      progress: session.progress, responses: responses, unmetGoalCounts: checker.unmetGoalCounts,
+      isPreparing: jobs.contains(where: \.isPreparation) || session.isBeingPrepared)
+    if state == shownState { return }
+    shownState = state
+    server.sendMessage(makeProgressMessage(state, of: session.lesson ?? lesson))
+  }
+
+  private func reloadLesson() {
+    let stamps = [FileChangeFingerprint(folder.lessonPath), session.lesson.flatMap { FileChangeFingerprint($0.path) }]
+    if stamps == fileStamps { return }
+    // Queued blocks are known by their lines, so the text must stay as it is until they have run.
+    if jobs.allSatisfy(\.isPreparation) {
+      fileStamps = stamps
+      if let stored = Lesson(of: folder) {
+        let lesson = prefersKorean == !stored.isKorean ? stored.translation ?? stored : stored
+        if lesson != session.lesson { show(lesson) }
+      }
+    }
+    if let lesson = session.lesson { responses = LessonResponses(to: lesson, in: folder) }
+  }
+
+  private func show(_ lesson: Lesson) {
+    session.openLesson(lesson)
+    shownState = nil
+    let sections = lesson.document.sections.map { ["title": .string($0.title), "line": .int(Int64($0.line))] as JSON }
+    server.sendMessage([
+      "is": "book", "id": .string(lesson.id), "title": .string(lesson.document.title), "parts": lesson.parts,
+      "sections": .array(sections), "hasTranslation": .bool(lesson.translation != nil),
+      // The page uses this stamp to detect that the lab was recreated.
+      "labStamp": .string(FileChangeFingerprint(folder.formedPath)?.description ?? ""),
+    ])
+  }
+
+  private func makeProgressMessage(_ state: PageState, of lesson: Lesson) -> JSON {
+    let bound = session.bound
+    let scripts = lesson.commands.filter { !$0.isSetup }.map { command -> JSON in
+      let script = bound.substitutingBoundIDs(LabCommand.removingTestDirective(command.script))
+      return [.int(Int64(command.line)), .string(script.printable)]
+    }
+    let exercises = lesson.document.checks.map { check -> JSON in
+      let hints = lesson.hints(ofExercise: check.name).prefix(responses.hintCounts[check.name] ?? 0)
+      return [
+        "name": .string(check.name), "hints": .stringArray(Array(hints)),
+        "unmetGoals": state.unmetGoalCounts[check.name].map { .int(Int64($0)) } ?? .null,
+      ]
+    }
+    let section = session.currentSection.flatMap(lesson.document.sections.firstIndex) ?? 0
+    return [
+      "is": "progress", "misfit": session.mismatch.map(JSON.string) ?? .null,
+      "done": .integers(session.doneLines.sorted()), "scripts": .array(scripts), "section": .int(Int64(section + 1)),
+      "answers": .array(lesson.document.questions.compactMap { describeAnswer(to: $0, of: lesson) }),
+      "exercises": .array(exercises), "isPreparing": .bool(state.isPreparing),
+      "problem": state.progress.problem.map(JSON.string) ?? .null,
+    ]
+  }
+}
