@@ -4,3 +4,8 @@ export const isKoreanLesson = id => id.endsWith('.ko.lab.md');
 
 // The lesson's number, if it has one, followed by its title.
 export const lessonLabel = ({ id, title }) => `${id.match(/^\d*/)[0]} ${title}`.trim();
+
+export const lessonLanguage = id => (isKoreanLesson(id) ? 'ko' : 'en');
+
+// The file name of a lesson's English version, which identifies it in both languages.
+export const englishLessonID = id => id.replace(/\.ko\.lab\.md$/, '.lab.md');

@@ -1,55 +1,99 @@
 // The dialog that lists, switches and restarts lessons. Switching or restarting recreates the lab.
 import { labPath } from './address.js';
-import { el, patch } from './dom.js';
-import { isKoreanLesson, lessonLabel } from './lesson-names.js';
+import { el, groupBy, patch } from './dom.js';
+import { iconButton } from './icons.js';
+import './korean-lesson.js';
+import { language, t } from './language.js';
+import { englishLessonID, lessonLanguage } from './lesson-names.js';
 import { requestJSON } from './request.js';
+
+// A lesson's group is the first digit of its three-digit number.
+const lessonGroups = [
+  { digit: undefined, title: 'From your teacher', description: 'Written for this class.' },
+  { digit: '1', title: 'Lessons', description: 'One idea each: predict, run, then solve.' },
+  { digit: '2', title: 'Challenges', description: 'This swarm is broken. Repair it.' },
+  { digit: '0', title: 'Tutorials', description: 'Build a swarm from the first command.' },
+];
 
 export class LessonPicker {
   #dialog = el('dialog', { id: 'lessons', 'aria-labelledby': 'lessons-title' });
   #status = el('p', { role: 'status' });
-  #desk;
+  #workspace;
 
-  constructor(desk) {
-    this.#desk = desk;
+  constructor(workspace) {
+    this.#workspace = workspace;
     document.body.append(this.#dialog);
   }
 
   async open() {
     const { lessons = [], student, message } = await requestJSON(`${labPath}about`);
-    const picker = el('input', {
-      type: 'file', accept: '.md', hidden: '', onchange: () => {
-        this.#dialog.close();
-        this.#desk.openFile(picker.files[0]);
-      },
-    });
-    const item = ({ id, title }) => el('li', {}, el('button', {
-      class: 'plain', 'aria-current': id === this.#desk.book.id && 'true',
-      onclick: () => this.#start({ id }, `Start “${title}”?`),
-    }, lessonLabel({ id, title })));
+    const groups = groupBy(lessonsInPageLanguage(lessons), lesson => lesson.id.match(/^([012])\d\d\D/)?.[1]);
+    const canRestart = this.#currentID || student;
     this.#dialog.replaceChildren(
       el('div', { class: 'bar' },
-        el('h2', { id: 'lessons-title' }, 'Lessons'),
-        (this.#desk.book.id || student) && el('button', { onclick: () => this.restart() }, 'Restart this lesson'),
-        !student && [el('button', { onclick: () => picker.click() }, 'Open a file…'), picker],
-        el('button', { onclick: () => this.#dialog.close() }, 'Close')),
+        el('h2', { id: 'lessons-title' }, t('Lessons')),
+        canRestart && el('button', { onclick: () => this.restart() }, t('Restart this lesson')),
+        !student && this.#fileChooser(),
+        iconButton('close', t('Close'), () => this.#dialog.close())),
       this.#status,
-      el('div', { class: 'lesson-lists' },
-        el('ul', {}, lessons.filter(({ id }) => !isKoreanLesson(id)).map(item)),
-        el('ul', { lang: 'ko' }, lessons.filter(({ id }) => isKoreanLesson(id)).map(item))));
-    this.#tell(message ?? 'Starting a lesson recreates the lab.', message && 'bad');
+      el('div', { class: 'lesson-groups' }, lessonGroups.filter(group => groups.has(group.digit)).map(group => el('div', {},
+        el('h3', {}, t(group.title)),
+        el('p', { class: 'muted' }, t(group.description)),
+        el('ul', {}, groups.get(group.digit).map(lesson => this.#itemView(lesson)))))));
+    this.#showStatus(message ?? t('Starting a lesson recreates the lab.'), message && 'bad');
     if (!this.#dialog.open) this.#dialog.showModal();
   }
 
-  restart() { return this.#start({}, 'Restart this lesson?'); }
+  // Restarts the current lesson, or starts the one that a link in its text names.
+  async restart({ link } = {}) {
+    if (!link) return this.#start({}, t('Restart this lesson?'));
+    const { lessons = [], student } = await requestJSON(`${labPath}about`);
+    const listed = lessons.find(lesson => lesson.id === link.split('/').at(-1));
+    if (student && !listed) return this.#showError(t('This class does not offer {link}. Ask your teacher to add it.', { link }));
+    return this.#start(student ? { id: listed.id } : { link }, t('Start “{title}”?', listed ?? { title: link }));
+  }
 
-  #tell(text, look = 'muted') { patch(this.#status, el('span', { class: look }, text)); }
+  get #currentID() {
+    return this.#workspace.lesson.id ?? '';
+  }
+
+  #itemView({ id, title }) {
+    return el('li', {}, el('button', {
+      class: 'quiet', lang: lessonLanguage(id), 'aria-current': englishLessonID(id) === englishLessonID(this.#currentID) && 'true',
+      onclick: () => this.#start({ id }, t('Start “{title}”?', { title })),
+    }, el('span', { class: 'lesson-number' }, id.match(/^\d*/)[0]), ' ', title || id));
+  }
+
+  #fileChooser() {
+    const onchange = () => {
+      this.#dialog.close();
+      this.#workspace.openFile(input.files[0]);
+    };
+    const input = el('input', { type: 'file', accept: '.md', hidden: '', onchange });
+    return [el('button', { onclick: () => input.click() }, t('Open a file…')), input];
+  }
+
+  #showStatus(text, tone = 'muted') {
+    patch(this.#status, el('span', { class: tone }, text));
+  }
+
+  async #showError(message) {
+    await this.open();
+    this.#showStatus(message, 'bad');
+  }
 
   async #start(body, question) {
-    if (!confirm(`${question} This lab's services and files will be lost.`)) return;
-    this.#tell('Recreating the lab…');
+    if (!confirm(`${question} ${t("This lab's services and files will be lost.")}`)) return;
+    this.#showStatus(t('Recreating the lab…'));
     const { message } = await requestJSON(`${labPath}lesson`, body);
-    if (!message) return this.#dialog.close();
-    await this.open();
-    this.#tell(message, 'bad');
+    if (message) await this.#showError(message);
+    else this.#dialog.close();
   }
+}
+
+// Returns one version of each lesson, sorted by file name: the one in the page's language, if there is one.
+function lessonsInPageLanguage(lessons) {
+  return [...groupBy(lessons, lesson => englishLessonID(lesson.id)).values()]
+    .map(versions => versions.find(lesson => lessonLanguage(lesson.id) === language()) ?? versions[0])
+    .sort((first, second) => first.id.localeCompare(second.id));
 }

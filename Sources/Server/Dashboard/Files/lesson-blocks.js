@@ -1,0 +1,102 @@
+// The parts of a lesson that run with a click: commands, files and exercises. `context` is the LessonText that shows them.
+import { el } from './dom.js';
+import { icon } from './icons.js';
+import { t } from './language.js';
+import { unbrokenWords } from './lesson-markdown.js';
+
+export function commandBlockView(part, context) {
+  const { lesson } = context;
+  // The author's output would give away what the student is asked to predict.
+  const showsOutput = lesson.isDone(part) || lesson.runs.get(part.line)?.sentences;
+  const commands = part.commands.map(({ line, place, expected }) => [
+    el('div', { class: ['lesson-command', lesson.isLineDone(line) && 'is-done'] },
+      el('span', { class: 'lesson-prompt' }, place === 'laptop' ? '$ ' : `${place}# `),
+      el('kbd', {}, unbrokenWords(lesson.scriptAt(line)))),
+    showsOutput && expected.some(Boolean) && el('samp', { tabindex: 0, title: t('The author’s output') }, expected.join('\n')),
+  ]);
+  const places = [...new Set(part.commands.map(command => command.place))].join(', ');
+  return runnableBlockView(part, context, {
+    verb: t('Run'), label: t('Run on {places}', { places }), caption: places, content: commands,
+  });
+}
+
+export function fileBlockView(part, context) {
+  return runnableBlockView(part, context, {
+    verb: t('Write'), label: t('Write {file} on {place}', part), caption: `${part.place}: ${part.file}`,
+    content: el('div', { class: 'lesson-file' }, part.text),
+  });
+}
+
+export function lessonExerciseView(part, context) {
+  const { lesson, markdown } = context;
+  const { hints, unmetGoals } = lesson.progress.exercises.find(exercise => exercise.name === part.exercise);
+  const run = lesson.runs.get(part.line);
+  const isSolved = lesson.isDone(part) && !run?.sentences?.length;
+  const isWatched = !isSolved && unmetGoals !== null;
+  let state = run?.sentences ? t('Not yet') : '';
+  if (isWatched) state = t('{met} of {total} goals met', { met: part.goalCount - unmetGoals, total: part.goalCount });
+  if (isSolved) state = [icon('check'), ' ', t('Solved')];
+  if (run?.isRunning) state = t('Checking…');
+  const request = type => context.send({ do: type, exercise: part.exercise }, part);
+  return el('div', { class: ['lesson-exercise', isSolved && 'is-solved'], tabindex: -1, 'data-key': part.line },
+    el('div', { class: 'lesson-exercise-head' },
+      el('span', { class: 'eyebrow' }, t('Exercise')), el('span', { class: 'lesson-state', role: 'status' }, state)),
+    isWatched && el('progress', { max: part.goalCount, value: part.goalCount - unmetGoals, 'aria-hidden': true }),
+    blockRemarksView(part, context),
+    el('div', { 'aria-live': 'polite' }, hints.map((hint, index) => el('div', { class: 'lesson-hint callout' },
+      el('p', { class: 'eyebrow' }, t('Hint {number}', { number: index + 1 })), markdown.text(hint)))),
+    el('div', { class: 'bar' },
+      blockButton(part, context, t('Check {exercise}', part), t('Check')),
+      hints.length < part.hintCount && el('button', { class: 'small', onclick: () => request('hint') },
+        t('Hint {number} of {total}', { number: hints.length + 1, total: part.hintCount })),
+      isWatched && el('span', { class: 'muted' }, t('Also checked as you work'))),
+    part.solution.length > 0 && context.fold({
+      key: `solution ${part.exercise}`, summary: t('Solution'), onOpen: () => request('solution'),
+      children: commandBlockView({ line: part.solution[0].line, commands: part.solution }, context),
+    }));
+}
+
+function runnableBlockView(part, context, { verb, label, caption, content }) {
+  const { lesson } = context;
+  const run = lesson.runs.get(part.line);
+  const isIncomplete = run?.sentences && !(part.commands ?? [part]).every(({ line }) => lesson.isLineDone(line));
+  let state = lesson.isDone(part) && el('span', { class: 'good' }, icon('check'), ' ', t('Done'));
+  if (isIncomplete) state = el('span', { class: 'warn' }, t('Failed: see the terminal'));
+  if (run?.isRunning) state = t('Running…');
+  // Dragging over the text selects it for copying, and runs nothing.
+  const onclick = ({ target }) => getSelection().isCollapsed && target.closest('kbd, .lesson-file') && context.run(part);
+  return el('div', { class: 'lesson-block', 'data-key': part.line },
+    el('div', { class: 'lesson-code' },
+      el('div', { class: 'lesson-code-head' },
+        blockButton(part, context, label, [icon('play'), verb]), el('span', { class: 'lesson-caption' }, caption),
+        el('span', { class: 'lesson-state', role: 'status' }, state)),
+      el('div', { class: 'lesson-code-body', tabindex: 0, onclick }, content)),
+    blockRemarksView(part, context));
+}
+
+function blockButton(part, context, label, content) {
+  return el('button', {
+    class: ['small', part === context.nextPart && 'primary'], 'aria-label': label,
+    'aria-disabled': String(Boolean(context.lesson.runs.get(part.line)?.isRunning)), onclick: () => context.run(part),
+  }, content);
+}
+
+function blockRemarksView(part, context) {
+  const { order, sentences = [] } = context.lesson.runs.get(part.line) ?? {};
+  return el('div', { class: 'lesson-remarks', 'aria-live': 'polite' },
+    order && outOfOrderView(part, order.skipped, context),
+    sentences.map(sentence => el('p', { class: 'callout warn' }, context.markdown.spans(sentence))));
+}
+
+function outOfOrderView(part, skippedLine, context) {
+  const { lesson } = context;
+  let reason = t('Later blocks have already run, so the result may differ from the text.');
+  if (skippedLine) {
+    reason = t('An earlier block, in “{title}”, has not run, so the result may differ from the text.', lesson.stepAt(skippedLine));
+  }
+  return el('div', { class: 'callout warn' },
+    el('p', {}, el('strong', {}, t('Out of order.')), ' ', reason),
+    lesson.hasSections && el('button', {
+      class: 'small', onclick: () => context.actions.bringLabTo(lesson.stepAt(part.line)),
+    }, t('Bring my lab to this step')));
+}

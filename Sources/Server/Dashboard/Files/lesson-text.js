@@ -1,0 +1,171 @@
+// The scrolling text of one step of a lesson, as far as it has unfolded.
+import { el, patch } from './dom.js';
+import { t } from './language.js';
+import { commandBlockView, fileBlockView, lessonExerciseView } from './lesson-blocks.js';
+import { MarkdownRenderer } from './lesson-markdown.js';
+import { lessonLanguage } from './lesson-names.js';
+import { answerOutcomeView, lessonQuestionView } from './lesson-questions.js';
+
+const unfoldMarginPixels = 12;
+
+export class LessonText {
+  element = el('div', { class: 'lesson-text', tabindex: 0 });
+  markdown = new MarkdownRenderer(this);
+  lesson = null;
+  // The first block, question or exercise of the step that is still to be done.
+  nextPart = null;
+  #connection;
+  #step = null;
+  #shown = null;
+  #pictures = new Map();
+  #foldStates = new Map();
+  #foldCount = 0;
+  // The part that the student has used last. It is kept in view while it grows.
+  #activePart = null;
+
+  // `actions` has showStep(number), bringLabTo(step) and startLesson(path).
+  constructor(connection, actions) {
+    this.#connection = connection;
+    this.actions = actions;
+  }
+
+  show(lesson, step) {
+    const isAnotherStep = lesson.key !== this.lesson?.key || step.number !== this.#step.number;
+    if (lesson !== this.lesson) this.#pictures.clear();
+    if (step !== this.#step) {
+      this.#shown = null;
+      this.#activePart = null;
+    }
+    if (isAnotherStep) {
+      this.#foldStates.clear();
+      this.element.replaceChildren();
+    }
+    this.lesson = lesson;
+    this.#step = step;
+    this.#render();
+    if (isAnotherStep) this.element.scrollTop = 0;
+  }
+
+  // Sends a request about a part. Returns false if the lab is away.
+  send(request, part) {
+    this.#activePart = part;
+    return this.#connection.send(request);
+  }
+
+  run(part) {
+    if (this.lesson.runs.get(part.line)?.isRunning || !this.send({ do: 'click', line: part.line }, part)) return;
+    this.lesson.runs.set(part.line, { isRunning: true });
+    this.#render();
+  }
+
+  link(target, children) {
+    const href = target.replace(/^<(.*)>$/, '$1');
+    if (/^https?:\/\//i.test(href)) return el('a', { href, target: '_blank', rel: 'noopener noreferrer' }, children);
+    const follow = this.#localLinkAction(href);
+    if (!follow) return children;
+    const onclick = event => {
+      event.preventDefault();
+      follow();
+    };
+    return el('a', { href: '#', onclick }, children);
+  }
+
+  picture(target, description) {
+    if (!this.#pictures.has(target)) this.#loadPicture(target);
+    const { url, error } = this.#pictures.get(target);
+    if (url) return el('img', { src: url, alt: description });
+    return el('span', { class: 'lesson-no-picture' }, description,
+      error && el('small', {}, t('The picture {target} is not shown: {error}.', { target, error })));
+  }
+
+  fold({ key = this.#foldCount++, summary = t('Details'), children, isOpen = false, onOpen }) {
+    const ontoggle = ({ currentTarget: details }) => {
+      if (!details.isConnected) return;
+      this.#foldStates.set(key, details.open);
+      if (details.open && !isOpen) this.#scrollToShow(details, details);
+      // A solution stays folded unless the lab has learned that it was opened.
+      if (details.open && onOpen?.() === false) details.open = false;
+    };
+    // The toggle event comes later than the click, and a redraw in between would undo it.
+    const onclick = event => this.#foldStates.set(key, !event.currentTarget.parentElement.open);
+    return el('details', { open: (this.#foldStates.get(key) ?? isOpen) && '', ontoggle },
+      el('summary', { onclick }, summary), children);
+  }
+
+  #render() {
+    const { parts, waitsFor } = this.lesson.unfold(this.#step);
+    const hadFocus = this.element.contains(document.activeElement);
+    const heightBefore = this.element.scrollHeight;
+    this.nextPart = parts.find(part => !part.prose && !this.lesson.isDone(part));
+    this.#foldCount = 0;
+    this.element.lang = lessonLanguage(this.lesson.id);
+    patch(this.element, el('div', {},
+      this.markdown.blocks(parts.flatMap(part => part.prose ?? this.#partViews(part))),
+      waitsFor && el('p', { class: 'lesson-gate' },
+        waitsFor === 'answer' ? t('Answer to go on') : t('Run or type these commands to see the answer'))));
+    const active = this.#elementOf(this.#activePart);
+    if (this.#shown && parts.length > this.#shown.length) this.#scrollPast(this.#shown.at(-1));
+    else if (active && this.element.scrollHeight > heightBefore) this.#scrollToShow(active, active);
+    if (hadFocus && !this.element.contains(document.activeElement)) (active ?? this.element).focus({ preventScroll: true });
+    this.#shown = parts;
+  }
+
+  #partViews(part) {
+    if (part.question) return [lessonQuestionView(part, this)];
+    if (part.exercise) return [lessonExerciseView(part, this)];
+    if (part.file) return [fileBlockView(part, this)];
+    const outcomes = this.lesson.predictionsTestedBy(part).map(prediction => answerOutcomeView(prediction, this));
+    return [commandBlockView(part, this), ...outcomes.filter(Boolean)];
+  }
+
+  #elementOf(part) {
+    return part && this.element.querySelector(`[data-key="${part.line}"]`);
+  }
+
+  // Brings into view what has unfolded after a part.
+  #scrollPast(part) {
+    const element = this.#elementOf(part);
+    if (!element) return;
+    const isTall = element.offsetHeight > this.element.clientHeight * 2 / 3;
+    this.#scrollToShow((isTall && element.nextElementSibling) || element, this.element.firstChild);
+  }
+
+  // Scrolls down until the end of `last` is in view, but not so far that `first` leaves it.
+  #scrollToShow(first, last) {
+    const view = this.element.getBoundingClientRect();
+    const needed = last.getBoundingClientRect().bottom - view.bottom + unfoldMarginPixels;
+    const available = first.getBoundingClientRect().top - view.top - unfoldMarginPixels;
+    const behavior = matchMedia('(prefers-reduced-motion: reduce)').matches ? 'instant' : 'smooth';
+    if (needed > 0 && available > 0) this.element.scrollBy({ top: Math.min(needed, available), behavior });
+  }
+
+  // Returns what a link to a heading or to another lesson does, or null if it leads to neither.
+  #localLinkAction(href) {
+    const [path, fragment = ''] = href.split('#').map(decodeLinkPart);
+    if (path && path.replace(/^\.\//, '') !== this.lesson.id) {
+      return /^[^:/][^:]*\.md$/i.test(path) ? () => this.actions.startLesson(path) : null;
+    }
+    const anchor = fragment.toLowerCase();
+    const step = anchor ? this.lesson.stepWithAnchor(anchor) : this.lesson.steps[0];
+    if (!step) return null;
+    return () => {
+      this.actions.showStep(step.number);
+      const heading = this.element.querySelector(`[data-anchor="${CSS.escape(anchor)}"]`);
+      this.element.scrollTop = (heading?.offsetTop ?? 0) - unfoldMarginPixels;
+    };
+  }
+
+  async #loadPicture(target) {
+    this.#pictures.set(target, {});
+    this.#pictures.set(target, await this.#connection.ask({ do: 'picture', target }));
+    this.#render();
+  }
+}
+
+function decodeLinkPart(text) {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
+}
