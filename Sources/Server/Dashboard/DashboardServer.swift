@@ -95,6 +95,9 @@ package final class DashboardServer: HTTPService {
     case ("GET", "/"), ("HEAD", "/"): connection.respond(html: DashboardPageBuilder.dashboard)
     case ("GET", "/events"): feed.addViewer(connection)
     case ("GET", "/history"): past.sendHistory(to: connection, until: server.world.now())
+    case ("GET", "/events/protocol"): feed.addViewer(connection, includingProtocol: true)
+    case ("GET", "/history/protocol"):
+      past.sendHistory(to: connection, until: server.world.now(), includingProtocol: true)
     case ("GET", "/desk"):
       relays.removeAll(where: \.isClosed)
       let relay = TerminalRelay(lessonPath: lessonPath, loop: server.loop)

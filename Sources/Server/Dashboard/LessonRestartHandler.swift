@@ -27,7 +27,8 @@ final class LessonRestartHandler {
       [self] result in
       // The child exited without stopping this server, so it has failed.
       switch result {
-      case .success(let text): asker.take()?.sendErrorAndClose(status: 409, message: text ?? "the lab was not recreated")
+      case .success(let text):
+        asker.take()?.sendErrorAndClose(status: 409, message: text ?? "the lab was not recreated")
       case .failure(let error): asker.take()?.sendErrorAndClose(status: 500, message: "\(error)")
       }
     }
@@ -46,7 +47,9 @@ final class LessonRestartHandler {
       arguments.append(id)
     }
     if !body["link"].isNull {
-      guard let link = body["link"].string, link.lowercased().hasSuffix(".md"), !link.utf8.contains(0) else { return nil }
+      guard let link = body["link"].string, link.lowercased().hasSuffix(".md"), !link.utf8.contains(0) else {
+        return nil
+      }
       arguments.append("--link=" + link)
     }
     if !body["section"].isNull {

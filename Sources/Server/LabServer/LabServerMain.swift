@@ -30,7 +30,8 @@ public struct LabServerMain: Sendable {
   /// Creates the entry point of a lab's server. `report` receives startup progress messages. `remark` receives notices
   /// for the user.
   public init(
-    _ folder: LabFolder, checkExercise: @escaping ExerciseChecker, report: @escaping @Sendable (String) -> Void, remark: @escaping @Sendable (String) -> Void
+    _ folder: LabFolder, checkExercise: @escaping ExerciseChecker, report: @escaping @Sendable (String) -> Void,
+    remark: @escaping @Sendable (String) -> Void
   ) {
     self.folder = folder
     self.checkExercise = checkExercise

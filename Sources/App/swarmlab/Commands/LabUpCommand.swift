@@ -150,7 +150,8 @@ struct LabUpCommand: ParsableCommand {
       try saved?.unpack(into: folder, original: original)
       if foreground {
         let process = LabServerMain(
-          try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run, report: { CommandLineIO.writeError($0) },
+          try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run,
+          report: { CommandLineIO.writeError($0) },
           remark: { CommandLineIO.writeError($0) }
         )
         try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: true) {

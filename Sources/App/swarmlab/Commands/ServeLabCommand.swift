@@ -31,7 +31,8 @@ struct ServeLabCommand: ParsableCommand {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
       let process = LabServerMain(
-        try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run, report: { ServeLabCommand.sendStartupStatusToParent("progress \($0)") },
+        try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run,
+        report: { ServeLabCommand.sendStartupStatusToParent("progress \($0)") },
         remark: {
           CurrentProcess.log($0)
           ServeLabCommand.sendStartupStatusToParent("remark \($0)")

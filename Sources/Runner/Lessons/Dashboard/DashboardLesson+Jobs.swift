@@ -3,6 +3,7 @@ import EngineTypes
 import LabFiles
 import LiveBackend
 import OSSupport
+import SimBase
 
 /// Runs the blocks that the user clicks, the set-up and moves to a section, one at a time.
 extension DashboardLesson {

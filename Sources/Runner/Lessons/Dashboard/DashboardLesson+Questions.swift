@@ -26,14 +26,18 @@ extension DashboardLesson {
       answer = responses.answers[question.name] ?? answer
       responses.answers[question.name] = answer
     }
-    session.updateStudentResults { $0.recordAnswer(question: question.name, choices: answer.choices, text: answer.text) }
+    session.updateStudentResults {
+      $0.recordAnswer(question: question.name, choices: answer.choices, text: answer.text)
+    }
   }
 
   /// Reveals the answered predictions whose block ends with a command on one of these lines.
   func recordTestedPredictions(finishedLines: Set<Int>) {
     guard let lesson = session.lesson else { return }
     let tested = lesson.document.questions.filter { question in
-      guard responses.answers[question.name] != nil, let last = lesson.block(testing: question)?.last else { return false }
+      guard responses.answers[question.name] != nil, let last = lesson.block(testing: question)?.last else {
+        return false
+      }
       return finishedLines.contains(last.line)
     }
     let names = tested.map(\.name)

@@ -33,7 +33,7 @@ final class DashboardLesson {
     case open
     /// Shows the text in a `language`, `en` or `ko`, on this page only.
     case language
-    /// Switches the lab's lesson to the other language.
+    /// Switches the lab's lesson to a `language`, by default the other one.
     case translate
   }
 
@@ -82,16 +82,10 @@ final class DashboardLesson {
       case .picture:
         let result = try currentLesson().loadPicture(target: request["target"].string ?? "")
         server.sendMessage(["is": "reply", "id": request["id"], "result": result])
-      case .open: try openUpload(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
-      case .language:
-        guard ["en", "ko"].contains(request["language"].string) else { throw .malformed("Choose `en` or `ko`.") }
-        prefersKorean = request["language"] == "ko"
-        fileStamps = []
-      case .translate:
-        guard let translation = session.lesson?.translation else { return }
-        prefersKorean = nil
-        try translation.save(in: folder)
-        session.updateStudentResults { $0.recordLanguageChoice(translation) }
+      case .open:
+        try openUpload(Base64.decode(request["bytes"].string ?? "") ?? [], named: request["name"].string ?? "")
+      case .language: try showText(inLanguage: request["language"])
+      case .translate: try translateStoredLesson(to: request["language"])
       }
     } catch { server.sendError(error.description) }
     sendChanges()
@@ -100,6 +94,22 @@ final class DashboardLesson {
   func currentLesson() throws(LabError) -> Lesson {
     guard let lesson = session.lesson else { throw .refused("The lab has no lesson. Choose one under Lessons.") }
     return lesson
+  }
+
+  private func showText(inLanguage code: JSON) throws(LabError) {
+    guard code == "en" || code == "ko" else { throw .malformed("The `language` must be `en` or `ko`.") }
+    prefersKorean = code == "ko"
+    fileStamps = []
+  }
+
+  private func translateStoredLesson(to code: JSON) throws(LabError) {
+    let otherLanguage: JSON = try currentLesson().isKorean ? "en" : "ko"
+    try showText(inLanguage: code.isNull ? otherLanguage : code)
+    guard let stored = Lesson(of: folder), stored.isKorean != prefersKorean, let translation = stored.translation else {
+      return
+    }
+    try translation.save(in: folder)
+    session.updateStudentResults { $0.recordLanguageChoice(translation) }
   }
 
   private func openUpload(_ bytes: [UInt8], named name: String) throws(LabError) {

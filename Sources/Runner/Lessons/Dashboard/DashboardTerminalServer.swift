@@ -47,7 +47,8 @@ package final class DashboardTerminalServer {
     let typeName = request["do"].string ?? ""
     if let type = DashboardTerminal.RequestType(rawValue: typeName) {
       let name = request["place"].string ?? "laptop"
-      let id = DashboardTerminal.ID(machine: name == "laptop" ? .laptop : .node(name), pane: request["pane"] == 1 ? 1 : 0)
+      let id = DashboardTerminal.ID(
+        machine: name == "laptop" ? .laptop : .node(name), pane: request["pane"] == 1 ? 1 : 0)
       findOrCreateTerminal(id).handleRequest(request, ofType: type, send: sendMessage)
     } else if let type = DashboardLesson.RequestType(rawValue: typeName) {
       lesson.handleRequest(request, ofType: type)

@@ -20,7 +20,8 @@ extension Lesson {
   /// Returns the items to run when the user clicks the block, solution, file or check that begins at a line.
   func items(atLine line: Int) -> [RunnableLabItem] {
     let commands = (blocks + solutions).first { $0.first?.line == line }
-    return commands?.map(RunnableLabItem.command) ?? document.items.filter { $0.firstLine == line && $0.command?.isSetup != true }
+    return commands?.map(RunnableLabItem.command)
+      ?? document.items.filter { $0.firstLine == line && $0.command?.isSetup != true }
   }
 
   /// Returns the name of the exercise whose solution begins at a line.

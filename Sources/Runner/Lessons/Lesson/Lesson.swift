@@ -146,14 +146,16 @@ package struct Lesson: Equatable, Sendable {
   package func linkedLesson(at relativePath: String) throws(LabError) -> Lesson {
     let file = String(relativePath.split(separator: "/").last ?? "")
     guard let lesson = neighbour(at: relativePath) ?? Lesson(builtIn: file) else {
-      throw .refused("\(relativePath) is neither a valid lab file in this lesson's folder nor a built-in lesson.".printable)
+      throw .refused(
+        "\(relativePath) is neither a valid lab file in this lesson's folder nor a built-in lesson.".printable)
     }
     return lesson
   }
 
   private func neighbour(at relativePath: String) -> Lesson? {
     guard let folder = sourceFolder.map(ConfinedFolder.init), let path = try? folder.resolve(relativePath),
-      let document = try? LabDocument(DecodedTextFile(folder.read(relativePath, maximumMiB: 1))), !document.commands.isEmpty
+      let document = try? LabDocument(DecodedTextFile(folder.read(relativePath, maximumMiB: 1))),
+      !document.commands.isEmpty
     else { return nil }
     return Lesson(document, at: path)
   }

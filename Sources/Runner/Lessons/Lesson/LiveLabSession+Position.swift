@@ -115,12 +115,14 @@ extension LabCommand {
     let words = Self.words(of: script)
     if [">", "&&", ";", "xargs"].contains(where: { script.contains($0) }) { return false }
     switch words.first {
-    case "docker": return words.prefix(3).contains(where: ["info", "inspect", "logs", "ls", "ps", "services"].contains)
+    case "docker": return !Set(words.prefix(3)).isDisjoint(with: ["info", "inspect", "logs", "ls", "ps", "services"])
     case "swarmlab": return words.dropFirst().first == "explain"
     case "curl": return !words.contains { $0.hasPrefix("-X") || $0 == "-d" || $0.hasPrefix("--data") }
     default: return ["cat", "ls", "ping"].contains(words.first)
     }
   }
 
-  fileprivate var onlyWaits: Bool { ["swarmlab wait ", "swarmlab clock advance ", "sleep "].contains(where: script.hasPrefix) }
+  fileprivate var onlyWaits: Bool {
+    ["swarmlab wait ", "swarmlab clock advance ", "sleep "].contains(where: script.hasPrefix)
+  }
 }

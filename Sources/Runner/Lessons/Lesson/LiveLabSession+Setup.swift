@@ -46,7 +46,8 @@ extension LiveLabSession {
       try throwIfProgressWasNotSaved()
     }
     if failures.isEmpty { return }
-    let heading = "The lesson's set-up failed, so the lab may differ from the text. `swarmlab lab test` checks the file."
+    let heading =
+      "The lesson's set-up failed, so the lab may differ from the text. `swarmlab lab test` checks the file."
     let problem = ([heading] + failures).joined(separator: "\n").printable
     updateProgress { $0.problem = problem }
     throw .refused(problem)
