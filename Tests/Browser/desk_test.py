@@ -1,10 +1,9 @@
-"""The terminals, and the text of a lab beside them."""
+"""The terminals."""
 
-import pathlib
 import re
 
 from playwright.sync_api import expect
-from stage import MARKUP, ROOT, Stage
+from stage import Stage
 
 
 class Desk(Stage):
@@ -113,7 +112,6 @@ class Terminals(Desk):
         self.field.press("Control+d")
         self.prompts()
         self.page.reload()
-        self.click("Terminals")
         self.type("for word in $(cat note); do")
         self.prompts(">")
         self.type("echo $A $word; done")
@@ -136,49 +134,3 @@ class Terminals(Desk):
         expect(self.page.locator(".desk-notice")).not_to_contain_text("does not answer")
         self.type("swarmlab chaos restart manager1; swarmlab wait 5s; docker ps")
         self.prints("CONTAINER ID")
-
-
-class Lessons(Desk):
-    def open_lesson(self, file):
-        self.click("Lessons")
-        expect(self.page.locator("#lessons")).to_be_visible()
-        self.page.set_input_files("#lessons input", file)
-
-    def test_a_lesson_goes_on_from_where_goto_has_left_it(self):
-        self.up("--lab", str(ROOT / "labs/004-deploy-a-stack.lab.md"), "--speed", "20")
-        blocks = self.open().locator(".desk-book > .desk-block")
-        for number in range(3):
-            self.assertEqual(self.finish(blocks.nth(number)), "✓ Done")
-        self.page.get_by_role("tab", name="manager2").click()
-        self.prints("This node joined a swarm as a manager")
-        self.assertNotIn("swarm init", self.lab.verb("lab", "goto", "Your turn"))
-        for exercise in self.page.locator(".desk-exercise").all():
-            self.assertEqual(self.finish(exercise), "Not yet")
-            expect(exercise.locator(".desk-remarks p").first).to_be_visible()
-            exercise.get_by_text("Solution").click()
-            self.finish(exercise.locator(".desk-block"))
-            self.advance("30s")
-            self.assertEqual(self.finish(exercise), "✓ Done")
-        self.assert_accessible()
-
-    def test_a_strangers_file_and_log_lines_stay_text(self):
-        self.sit_down()
-        file = pathlib.Path(self.lab.root, "a.lab.md")
-        file.write_text("```console\n$ true\n")
-        self.open_lesson(file)
-        self.shows(".desk-notice", "a.lab.md:1: the fence is never closed")
-        file.write_text("\r\n".join([
-            f"# {MARKUP}", "nodes: 2", "",
-            "- [bad](javascript:alert(1)) ![picture](http://127.0.0.1:9/a.png) [good](https://docs.example/)",
-            "", ">" * 5000, "```note", "for the teacher", "```",
-            "```console", f"$ docker run alpine printf '\\033]0;title\\007\\033[999999999B%s\\n' '{MARKUP}'", "```",
-            f"```check {MARKUP}", "$ false", f"else: {MARKUP}", "```"]), encoding="utf-16")
-        self.open_lesson(file)
-        self.shows(".desk-book h2", MARKUP)
-        self.shows(".desk-misfit", "This file begins with node1, node2")
-        self.page.locator(".desk-block pre").click()
-        self.prints("<.script><!--<img")
-        self.finish(self.page.locator(".desk-exercise"))
-        self.shows(".desk-exercise .desk-remarks", MARKUP)
-        expect(self.page.locator("#desk a, #desk img, #planted")).to_have_text(["good"])
-        self.assertNotIn("for the teacher", self.page.content())

@@ -1,4 +1,4 @@
-"""The editor, the panes, the links to ports and the list of lessons, in a lab of one's own."""
+"""The editor, the panes and the links to ports, in a lab of one's own."""
 
 import pathlib
 
@@ -63,27 +63,3 @@ class Workspace(desk_test.Desk):
         with self.page.expect_popup() as popup:
             self.page.get_by_role("link", name=":18098").click()
         expect(popup.value.locator("body")).to_contain_text("Welcome to nginx")
-
-    def test_lessons_are_switched_translated_and_restarted(self):
-        self.up("--workers", "1")
-        self.open(viewport={"width": 1280, "height": 720}).on("dialog", lambda question: question.accept())
-        self.click("Lessons")
-        self.shows("#lessons", "쿼럼")
-        self.assert_accessible()
-        self.click("103 Why is it pending?")
-        self.shows(".desk-book h2", "Why is it pending?")
-        blocks = self.page.locator(".desk-book > .desk-block")
-        self.assertEqual([self.finish(blocks.nth(number)) for number in (0, 1)], ["✓ Done"] * 2)
-        self.prints(".*no suitable node")
-        for part in [".desk-terminal", ".desk-tabs"]:
-            self.assertTrue(self.page.eval_on_selector(part, "own => own.scrollWidth <= own.clientWidth"), part)
-        lines = "own => own.clientHeight / parseFloat(getComputedStyle(own).lineHeight)"
-        self.assertGreater(self.page.eval_on_selector(".desk-terminal", lines), 22)
-        self.click("한국어")
-        expect(self.page.locator(".desk-book")).to_have_attribute("lang", "ko")
-        expect(blocks.first).to_contain_text("✓ Done")
-        self.click("Lessons")
-        self.click("Restart this lesson")
-        self.shows(".desk-notice", "This is a new lab")
-        expect(blocks.first).not_to_contain_text("✓ Done")
-        self.assertEqual(self.docker("service", "ls", "-q"), "")

@@ -3,6 +3,7 @@ import DockerCLI
 import EngineTransport
 import EngineTypes
 import OSSupport
+import SimBase
 
 /// The `swarmlab` command inside the simulated shell of a lab file or dashboard. It acts on that shell's cluster.
 package struct InLabSwarmlabCommand: ParsableCommand {
@@ -24,10 +25,11 @@ package struct InLabSwarmlabCommand: ParsableCommand {
   }
 
   /// Runs a command line, and returns its exit status. `labNames` are the values that `--name` may have for this lab.
+  /// `willWait` is called with the duration of a `swarmlab wait` as it begins.
   package static func runCommandLine(
     _ arguments: [String], on backend: any ClusterBackend, labNames: [String],
     for program: any CLIHost & InterruptibleWaiter,
-    isReadOnly: Bool
+    isReadOnly: Bool, willWait: (Duration) -> Void = { _ in }
   ) -> Int {
     do {
       if arguments.first == "experiment" {
@@ -48,6 +50,7 @@ package struct InLabSwarmlabCommand: ParsableCommand {
         throw LabError.malformed(
           "\(arguments.joined(separator: " ")): a check must not change the lab; move this into its solution.")
       }
+      if case .wait(let duration) = verb.command { willWait(duration) }
       program.write(
         Array(try verb.labShellOutputText(of: backend.perform(verb.command, for: program)).utf8), to: .output)
       return 0

@@ -1,5 +1,6 @@
 import ArgumentParser
 import OSSupport
+import SimBase
 
 extension ParsableCommand {
   /// Parses a command line with this command as the root command. For an unknown subcommand, the error lists the valid
@@ -9,7 +10,8 @@ extension ParsableCommand {
     let start = arguments.first == "help" ? 1 : 0
     guard let name = arguments.dropFirst(start).first, !name.hasPrefix("-") else { return try parseAsRoot(arguments) }
     guard let verb = verbs.first(where: { $0._commandName == name }) else {
-      throw LabError.malformed("there is no command '\(name)'. The commands are \(verbList). See `swarmlab --help`.")
+      throw LabError.malformed(
+        "there is no command '\(name)'. The commands are \(verbList). \(suggestion(for: name))See `swarmlab --help`.")
     }
     let inner = verb.verbs.map { $0._commandName }
     // `clock --name x speed 2` means `clock speed --name x 2`: the parser accepts an option only after its subcommand.
@@ -19,14 +21,23 @@ extension ParsableCommand {
       arguments.insert(arguments.remove(at: start + 1 + length), at: start + 1)
     } else if let second = rest.first, !second.hasPrefix("-"), second != "help", !inner.isEmpty, name != "chaos" {
       throw LabError.malformed(
-        "\(name) has no subcommand '\(second)'. It has \(verb.verbList). See `swarmlab \(name) --help`.")
+        "\(name) has no subcommand '\(second)'. It has \(verb.verbList). \(verb.suggestion(for: second))"
+          + "See `swarmlab \(name) --help`.")
     }
     return try parseAsRoot(arguments)
   }
 
   package static var verbs: [any ParsableCommand.Type] { configuration.subcommands }
 
-  static var verbList: String {
-    verbs.filter { $0.configuration.shouldDisplay }.map { $0._commandName }.joined(separator: ", ")
+  static var verbList: String { visibleVerbNames.joined(separator: ", ") }
+
+  private static var visibleVerbNames: [String] {
+    verbs.filter { $0.configuration.shouldDisplay }.map { $0._commandName }
+  }
+
+  /// Returns a question that names the subcommand closest to a mistyped one, or nothing if none is close.
+  private static func suggestion(for word: String) -> String {
+    let match = closestMatch(to: word, among: visibleVerbNames, within: word.count < 4 ? 1 : 2)
+    return match.map { "Did you mean '\($0)'? " } ?? ""
   }
 }

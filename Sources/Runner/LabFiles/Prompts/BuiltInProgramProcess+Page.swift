@@ -4,15 +4,41 @@ import Shell
 import SimBase
 
 extension CommandLocation {
-  /// The programs that exist only in the dashboard's terminals.
-  package static let pagePrograms: [String] = ["help", "nano", "vi", "vim"]
+  /// The programs that the dashboard's terminals add to a shell, or replace with interactive ones.
+  package static let pagePrograms: [String] = ["help", "history", "less", "more", "nano", "vi", "vim"]
 }
 
 extension BuiltInProgramProcess {
   func runDashboardProgram(named name: String, arguments: [String]) -> Int {
-    name == "help"
-      ? printMessageAndReturnStatus(helpText)
-      : openInEditor(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, editorName: name)
+    switch name {
+    case "help": printMessageAndReturnStatus(helpText)
+    case "history": runHistory(arguments)
+    case "less", "more": runPager(named: name, arguments: arguments)
+    default: openInEditor(arguments.filter { !$0.hasPrefix("-") && !$0.hasPrefix("+") }, editorName: name)
+    }
+  }
+
+  /// Prints the node's processes once, and waits for the key q.
+  func runTop() -> Int? {
+    let status = runInNodeContainer(command.arguments + ["-n", "1"])
+    guard status == 0 else { return status }
+    let console = shell.console
+    console.isShowingTop = true
+    backend.scheduler.wait { !console.isShowingTop || self.isInterrupted }
+    console.isShowingTop = false
+    return isInterrupted ? 130 : 0
+  }
+
+  private func runHistory(_ arguments: [String]) -> Int {
+    if arguments == ["-c"] {
+      shell.console.history = ShellHistory()
+      return 0
+    }
+    let count: Int? = arguments.isEmpty ? .max : Int(arguments[0])
+    guard arguments.count <= 1, let count, count >= 0 else {
+      return printMessageAndReturnStatus("history: usage: history [COUNT], or history -c\n", status: 2)
+    }
+    return printMessageAndReturnStatus(shell.console.history.listing(last: count))
   }
 
   private func openInEditor(_ paths: [String], editorName name: String) -> Int {
@@ -38,6 +64,8 @@ extension BuiltInProgramProcess {
       Docker: \(sortedSpaceSeparatedText(of: docker))
       The lab: swarmlab \(InLabSwarmlabCommand.completions(after: []).joined(separator: " | ")); `swarmlab help` explains them
       Editor: vi FILE, nano FILE
+      Pager: less FILE, COMMAND | less; Space pages, / searches, q quits
+      History: history, !!, !NUMBER; Ctrl+R searches it
       Network: \(sortedSpaceSeparatedText(of: all.intersection(NetTool.names)))
       Others: \(sortedSpaceSeparatedText(of: all.subtracting(docker).subtracting(NetTool.names)))
 

@@ -20,14 +20,14 @@ final class BuiltInProgramProcess {
   private(set) var isInterrupted: Bool = false
   /// Whether the shell has stopped waiting for the program.
   private(set) var isAbandoned: Bool = false
+  /// The time at which the program ends, if it is `swarmlab wait`.
+  private(set) var waitEnd: Instant?
   private var exchanges: [any InFlightHTTPRequest] = []
   private var fed: [UInt8] = []
   private var fedCount: Int = 0
   private var terminals: [CLIStandardStream] = []
 
   private static let inputBuffer: Int = 64 << 10
-  /// The address of the Docker engine on the simulated client machine.
-  private static let laptopAddress: String = "unix:///run/laptop.sock"
 
   init(_ id: ExternalProcessID, _ command: ExternalCommand, in shell: ShellProcessRunner) {
     self.id = id
@@ -53,7 +53,7 @@ final class BuiltInProgramProcess {
     if isVerb {
       return InLabSwarmlabCommand.runCommandLine(
         rest, on: backend, labNames: [prompts.labName].compactMap { $0 }, for: self,
-        isReadOnly: shell.console.isReadOnly)
+        isReadOnly: shell.console.isReadOnly, willWait: { waitEnd = backend.now + $0 })
     }
     if machine == .laptop, let exec = ParsedNodeExecCommand(commandArguments),
       backend.firstNodeNames.contains(exec.node)
@@ -79,12 +79,15 @@ final class BuiltInProgramProcess {
     case "clear": return printMessageAndReturnStatus("\u{1B}[H\u{1B}[2J")
     case "hostname" where rest.isEmpty:
       return printMessageAndReturnStatus(shell.files.tree.readText("/etc/hostname") ?? machine.name + "\n")
-    default:
-      // Programs that inspect the node, such as `ip` and `ps`, run inside it, as with `swarmlab exec`.
-      let folder = ["-w", command.directory]
-      return machine == .laptop
-        ? nil : runDocker(["-H", Self.laptopAddress, "exec"] + folder + [machine.name] + commandArguments)
+    case "top" where terminals.contains(.output) && !rest.contains { $0.contains("n") }: return runTop()
+    default: return runInNodeContainer(commandArguments)
     }
+  }
+
+  /// Runs a program that inspects the node, such as `ip` or `ps`, inside it, as `swarmlab exec` does.
+  func runInNodeContainer(_ arguments: [String]) -> Int? {
+    if machine == .laptop { return nil }
+    return runDocker(["-H", Self.laptopAddress, "exec", "-w", command.directory, machine.name] + arguments)
   }
 
   /// Returns whether the program is an init script on the node, or was installed there by a package.
@@ -156,33 +159,9 @@ final class BuiltInProgramProcess {
 
   // MARK: Engines
 
-  /// Returns a client for the Docker engine that this program should use.
-  ///
-  /// A program on a node uses that node's engine. A program on the simulated client machine uses the node at `address`,
-  /// or by default the first node. It uses the client machine's own engine instead if the lab began without nodes, or
-  /// if `docker cp` names a node.
   func makeEngineClient(for address: String?) throws(EngineUnreachableError) -> any EngineClient {
-    if address == Self.laptopAddress { return makeEngineClient(of: .laptop) }
-    if machine != .laptop { return makeEngineClient(of: machine) }
-    if let address, address.hasPrefix("tcp://"), let ip = IPv4Address(String(address.dropFirst(6).prefix { $0 != ":" }))
-    {
-      guard let node = backend.nodes.first(where: { $0.address == ip.description }) else {
-        throw EngineUnreachableError(reason: "dial tcp \(ip): connect: no route to host")
-      }
-      return makeEngineClient(of: .node(node.name))
-    }
-    let first = backend.firstNodeNames
-    let copiesToNode =
-      commandArguments.contains("cp")
-      && first.contains { node in commandArguments.contains { $0.hasPrefix(node + ":") } }
-    guard !copiesToNode, let node = first.first, backend.nodeNames.contains(node) else {
-      return makeEngineClient(of: .laptop)
-    }
-    return makeEngineClient(of: .node(node))
-  }
-
-  private func makeEngineClient(of location: CommandLocation) -> any EngineClient {
-    BlockingEngineClient(self) { [self] request throws(EngineUnreachableError) in
+    let location = try locateEngine(at: address)
+    return BlockingEngineClient(self) { [self] request throws(EngineUnreachableError) in
       let mayAsk =
         !isInterrupted || cleansUpAfterInterrupt || request.method == "GET"
         || request.target.hasSuffix("/kill?signal=INT")
@@ -280,9 +259,18 @@ extension BuiltInProgramProcess: CLIHost {
   }
 
   func relayTerminal(with stream: any EngineStream) {
-    if terminals.contains(.input) { shell.console.attachedStream = stream } else { copyStandardInput(to: stream) }
+    let console = shell.console
+    if terminals.contains(.input) {
+      console.attachedStream = stream
+      console.isShowingTop = commandArguments.last == "top"
+    } else {
+      copyStandardInput(to: stream)
+    }
     while !isInterrupted, let more = stream.read() { write(more, to: .output) }
-    if shell.console.attachedStream === stream { shell.console.attachedStream = nil }
+    if console.attachedStream === stream {
+      console.attachedStream = nil
+      console.isShowingTop = false
+    }
   }
 }
 

@@ -147,8 +147,12 @@ extension CommandLocation {
       zeroSeconds: (backend.date.unixNanoseconds - backend.now.nanoseconds) / 1_000_000_000, programs: programs)
     settings.isMachine = true
     // Only interactive terminals get hints. A transcript must show what a real machine prints.
-    if self != .laptop, console.size != nil {
-      settings.missingCommandHint = { NodeAdminCommands.missingCommandHint(for: $0) }
+    if console.size != nil {
+      let commands = programs + Self.pagePrograms
+      settings.programs = commands
+      settings.missingCommandHint = {
+        NodeAdminCommands.missingCommandHint(for: $0, otherCommands: commands, isNode: self != .laptop)
+      }
     }
     return settings
   }

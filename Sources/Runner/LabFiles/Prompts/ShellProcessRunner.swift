@@ -55,6 +55,11 @@ package final class ShellProcessRunner {
   /// The script's exit status; nil until the script has ended and its interrupted programs have finished.
   var status: Int? { programs.values.contains { $0.isInterrupted && !$0.isAbandoned } ? nil : process.exitStatus }
 
+  /// The time on the cluster's clock at which the script's `sleep` or `swarmlab wait` ends; nil if it is in neither.
+  package var waitEnd: Instant? {
+    process.foregroundSleepEnd.map { $0 + (.zero - lead) } ?? programs.values.compactMap(\.waitEnd).min()
+  }
+
   /// Starts the session's next script.
   func startScript(_ script: String) {
     process.loadScript(script)

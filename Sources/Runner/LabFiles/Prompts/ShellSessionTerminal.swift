@@ -14,7 +14,14 @@ package final class ShellSessionTerminal {
   package internal(set) var attachedStream: (any EngineStream)?
   /// The file that `vi` or `nano` has opened in the dashboard's editor. That program keeps running until this property
   /// is reset to nil.
-  package var editedFile: (place: CommandLocation, path: String)? { didSet { show([]) } }
+  package var editedFile: (place: CommandLocation, path: String)? { didSet { notifyOfChange() } }
+  /// Whether the page can show a pager. If not, `less` copies its input.
+  package var hasPager: Bool = false
+  /// The text that `less` or `more` shows. That program keeps running until this property is reset to nil.
+  package var pager: PagerContent? { didSet { notifyOfChange() } }
+  /// Whether `top` is running, so that the key q ends it.
+  package var isShowingTop: Bool = false { didSet { notifyOfChange() } }
+  package var history: ShellHistory = ShellHistory()
   /// Whether this session runs the commands of an exercise check. Such commands must not inject faults or change the
   /// clock.
   var isReadOnly: Bool = false
@@ -23,6 +30,9 @@ package final class ShellSessionTerminal {
 
   private var printed: [UInt8] = []
   private static let outputLimit: Int = 16 << 20
+
+  /// Tells the viewer that something other than the output has changed.
+  func notifyOfChange() { show([]) }
 
   func write(_ bytes: [UInt8]) {
     printed += bytes.prefix(Self.outputLimit - printed.count)

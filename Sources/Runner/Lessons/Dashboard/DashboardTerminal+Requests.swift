@@ -22,6 +22,12 @@ extension DashboardTerminal {
     case read, write
     /// The editor was closed.
     case close
+    /// A page takes the terminal into use. It brings the `history` that it has stored, and says if it `hasPager`.
+    case attach
+    /// The key q, which ends a pager or `top`.
+    case quit
+    /// Advances the lab's clock to the end of the command's wait.
+    case skipWait
   }
 
   /// Handles a request. `send` sends a message to the page.
@@ -41,6 +47,11 @@ extension DashboardTerminal {
         type == .read ? session.readFile(path, at: machine) : session.writeFile(path, at: machine, request: request)
       send(["is": "reply", "id": request["id"], "result": result])
     case .close: promptSession.console.editedFile = nil
+    case .attach:
+      promptSession.console.hasPager = request["hasPager"].bool ?? false
+      restoreHistory(request["history"].strings)
+    case .quit: quitViewer()
+    case .skipWait: skipWait()
     }
   }
 
@@ -50,7 +61,7 @@ extension DashboardTerminal {
   }
 
   private func completionMessage(for text: String) -> JSON {
-    let (word, choices) = session.completeCommandLine(text, at: promptSession.machine)
+    let (word, choices) = session.completeCommandLine(text, at: promptSession)
     return [
       "is": "choices", "place": .string(promptSession.machine.name), "pane": .int(Int64(pane)), "text": .string(text),
       "word": .string(word), "choices": .stringArray(choices),

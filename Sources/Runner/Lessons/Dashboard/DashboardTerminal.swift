@@ -15,6 +15,14 @@ final class DashboardTerminal {
     var pane: Int = 0
   }
 
+  private struct CommandResult {
+    var output: [UInt8]
+    /// Nil if the command was ended at its time limit.
+    var status: Int?
+    /// The lesson's command that was run or typed, if it was one.
+    var lessonCommand: LabCommand?
+  }
+
   let promptSession: LabShellSession
   let pane: Int
   /// Whether the terminal has changes that the browser has not received.
@@ -25,6 +33,14 @@ final class DashboardTerminal {
   private var typed: [String] = []
   /// The lines of an incomplete multi-line command.
   private var begun: [String] = []
+  /// Whether the first of those lines was pasted with its prompt, so that the others may begin with `> `.
+  private var beganWithPrompt: Bool = false
+  private let countdown: WaitCountdown
+  /// The lesson commands that have ended since the last update.
+  private var lessonResults: [JSON] = []
+  /// The history and the pager that the browser knows.
+  private var sentHistory: [String] = []
+  private var sentPager: PagerContent?
   private var isRunningCommand = false
   private var isDrainingQueue = false
   /// How often Ctrl+C was pressed during the current command.
@@ -33,14 +49,18 @@ final class DashboardTerminal {
   /// The limit on buffered terminal output, in bytes. Once the buffer exceeds twice this size, older output is dropped
   /// and is not sent to the browser.
   private static let outputBufferLimit = 128 << 10
+  /// The ASCII record separator, at which the browser ends the last line if it is incomplete.
+  private static let endOfCommand: String = "\u{1E}"
 
   init(_ id: ID, at session: LiveLabSession) {
     let first = session.prompts.session(at: id.machine)
     self.session = session
     pane = id.pane
     promptSession = id.pane == 0 ? first : first.makeSessionSharingFiles()
+    countdown = WaitCountdown(of: promptSession, on: session.backend)
     promptSession.console.size = (120, 24)
     promptSession.console.show = { [unowned self] in appendOutput($0) }
+    scheduler.startTask { [self] in countdown.run { hasUpdate = true } }
   }
 
   var scheduler: CooperativeScheduler { session.backend.scheduler }
@@ -56,18 +76,42 @@ final class DashboardTerminal {
       .printable
   }
 
-  /// Removes and returns the pending update for the browser. Its `prompt` is null while a command runs.
+  /// Removes and returns the pending update for the browser. Its `prompt` is null while a command runs, and its
+  /// `history` is null if that has not changed.
   func takeUpdate() -> JSON {
+    let console = promptSession.console
     defer {
       output = []
+      lessonResults = []
+      sentHistory = console.history.commands
+      sentPager = console.pager
       hasUpdate = false
     }
     return [
       "place": .string(promptSession.machine.name), "pane": .int(Int64(pane)), "output": .string(Base64.encode(output)),
-      "editing": promptSession.console.editedFile.map { ["place": .string($0.place.name), "path": .string($0.path)] }
-        ?? .null,
+      "editing": console.editedFile.map { ["place": .string($0.place.name), "path": .string($0.path)] } ?? .null,
       "prompt": isRunningCommand || isDrainingQueue ? .null : .string(prompt),
+      "history": console.history.commands == sentHistory ? .null : .stringArray(console.history.commands),
+      "pager": console.pager.map(takePagerUpdate) ?? .null, "isShowingTop": .bool(console.isShowingTop),
+      "countdown": countdown.json, "lessonResults": .array(lessonResults),
     ]
+  }
+
+  private func takePagerUpdate(_ pager: PagerContent) -> JSON {
+    let options = pager.options
+    return [
+      "isNew": .bool(pager !== sentPager), "bytes": .string(Base64.encode(pager.takeNewBytes())),
+      "state": .string(pager.state.rawValue), "title": .string(options.paths.joined(separator: " ")),
+      "numbersLines": .bool(options.numbersLines), "wrapsLines": .bool(options.wrapsLines),
+      "ignoresCase": .bool(options.ignoresCase), "startsAtEnd": .bool(options.startsAtEnd),
+      "quitsAtEnd": .bool(options.quitsAtEnd),
+    ]
+  }
+
+  /// Puts the commands from before a reload in front of those that this terminal has run.
+  func restoreHistory(_ commands: [String]) {
+    promptSession.console.history = ShellHistory(commands + promptSession.console.history.commands)
+    hasUpdate = true
   }
 
   /// Resends the prompt to the browser, since another session may have changed the working directory.
@@ -77,8 +121,10 @@ final class DashboardTerminal {
 
   /// Sends a line to the program that is reading input, or otherwise to the shell as a command.
   func sendInputLine(_ line: String) {
-    if promptSession.console.attachedStream != nil { interrupts = 0 }
+    if promptSession.console.isShowingTop, line == "q" { return quitViewer() }
     if let partner = promptSession.console.attachedStream {
+      interrupts = 0
+      if line.trimmed() == "top" { promptSession.console.isShowingTop = true }
       return scheduler.startTask { partner.write(Array((line + "\r").utf8)) }
     }
     guard promptSession.isBusy, let shell = promptSession.shell, shell.isReading else { return queueCommandLines(line) }
@@ -107,6 +153,8 @@ final class DashboardTerminal {
       return begun = []
     }
     interrupts += 1
+    countdown.cancelSkip()
+    promptSession.console.isShowingTop = false
     if let partner = promptSession.console.attachedStream, interrupts < 3 {
       return scheduler.startTask { partner.write([3]) }
     }
@@ -120,6 +168,19 @@ final class DashboardTerminal {
     if promptSession.isBusy { promptSession.endInput() }
   }
 
+  /// Handles the key q, which ends a pager or `top`.
+  func quitViewer() {
+    let console = promptSession.console
+    // The `top` of a simulated container reads no keys, so it is interrupted.
+    if console.isShowingTop, let partner = console.attachedStream { scheduler.startTask { partner.write([3]) } }
+    console.isShowingTop = false
+    console.pager = nil
+  }
+
+  func skipWait() {
+    scheduler.startTask { [self] in appendOutput(countdown.skip()) }
+  }
+
   // MARK: Commands
 
   /// Runs a lesson command once the shell is idle. Returns false if it was interrupted.
@@ -127,43 +188,85 @@ final class DashboardTerminal {
     scheduler.wait { [self] in !isRunningCommand && !isDrainingQueue }
     begun = []
     appendOutput(prompt + script.printable + "\n")
-    runWhileMarkedBusy(script: script, isScripted: true) {
-      _ = session.runner?.runCommand(
-        command, typedAs: script, timeout: command.isEndless ? LabRunner.Options().commandTimeout : nil)
+    let result = runWhileMarkedBusy(script: script, isScripted: true) {
+      runLessonCommand(command, script: script, timeout: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
+    lessonResults.append([
+      "command": .string(script.printable),
+      "output": .string(String(decoding: result.output.suffix(4_000), as: UTF8.self)),
+      "hasFailed": .bool(result.status != 0 && !command.isEndless),
+    ])
     return interrupts == 0 || command.isEndless
+  }
+
+  private func runLessonCommand(_ command: LabCommand, script: String, timeout: Duration?) -> CommandResult {
+    let result = session.runner?.runCommand(command, typedAs: script, timeout: timeout)
+    let output = result?.actual.joined(separator: "\n") ?? ""
+    return CommandResult(output: Array(output.utf8), status: result?.status, lessonCommand: command)
   }
 
   private func runTypedLine(_ line: String) {
     session.reloadProgress()
-    appendOutput(prompt + line.printable + "\n")
-    begun.append(line)
+    if begun.isEmpty {
+      beginCommand(with: line)
+    } else {
+      let text = beganWithPrompt && line.hasPrefix("> ") ? String(line.dropFirst(2)) : line
+      appendOutput(prompt + text.printable + "\n")
+      begun.append(text)
+    }
     let script = begun.joined(separator: "\n")
-    if !ShellLanguage.isComplete(script) { return }
+    if begun.isEmpty || !ShellLanguage.isComplete(script) { return }
     begun = []
     runWhileMarkedBusy(script: script, isScripted: false) {
       let command = session.matchingNextCommand(typedAs: script, at: promptSession.machine)
-      if let command, pane == 0 {
-        _ = session.runner?.runCommand(command, typedAs: script, timeout: nil)
-      } else {
-        let status = promptSession.runScript(script, timeout: nil).status
-        session.saveProgress(completing: command.flatMap { $0.acceptsExit(with: status) ? .command($0) : nil })
+      if let command, pane == 0, command.machine == promptSession.machine {
+        return runLessonCommand(command, script: script, timeout: nil)
       }
+      let (output, status) = promptSession.runScript(script, timeout: nil)
+      session.saveProgress(completing: command.flatMap { $0.acceptsExit(with: status) ? .command($0) : nil })
+      return CommandResult(output: output, status: status, lessonCommand: command)
     }
   }
 
-  private func runWhileMarkedBusy(script: String, isScripted: Bool, body work: () -> Void) {
+  /// Echoes the first line of a command, and stores it without a pasted prompt and with history references expanded.
+  private func beginCommand(with line: String) {
+    let pasted = PastedCommandLine(line)
+    let text = pasted?.command ?? line
+    beganWithPrompt = pasted != nil
+    appendOutput(prompt + text.printable + "\n")
+    if let host = pasted?.host, host != promptSession.machine.name,
+      host == CommandLocation.laptop.name || session.backend.nodeNames.contains(host)
+    {
+      return rejectTypedLines("swarmlab: not run: the pasted prompt is that of \(host). Paste the line in its tab.")
+    }
+    do {
+      let expanded = try promptSession.console.history.expandingReferences(in: text)
+      if expanded != text { appendOutput(expanded.printable + "\n") }
+      begun = [expanded]
+    } catch { rejectTypedLines("sh: \(error.message)") }
+  }
+
+  private func rejectTypedLines(_ message: String) {
+    typed = []
+    appendOutput(message + "\n" + Self.endOfCommand)
+  }
+
+  @discardableResult
+  private func runWhileMarkedBusy(script: String, isScripted: Bool, body work: () -> CommandResult) -> CommandResult {
     isRunningCommand = true
     interrupts = 0
     promptSession.console.isScripted = isScripted
+    promptSession.console.history.append(script)
     if !script.isEmpty {
       session.updateStudentResults { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable }
     }
-    work()
-    // Send an ASCII record separator, at which the browser ends the last line if it is incomplete.
-    appendOutput([0x1E])
+    let result = work()
+    session.recordCommand(
+      script, machine: promptSession.machine, output: result.output, exitStatus: result.status,
+      isExpected: result.lessonCommand?.acceptsExit(with: result.status) ?? false)
+    appendOutput(Self.endOfCommand)
     isRunningCommand = false
-    hasUpdate = true
+    return result
   }
 
   private func appendOutput(_ text: String) { appendOutput(Array(text.utf8)) }

@@ -12,40 +12,40 @@ import World
 /// Tab completion in the dashboard's terminals.
 extension LiveLabSession {
   /// Returns the last word of a command line, and its possible completions.
-  func completeCommandLine(_ line: String, at location: CommandLocation) -> (word: String, choices: [String]) {
+  func completeCommandLine(_ line: String, at prompt: LabShellSession) -> (word: String, choices: [String]) {
     let command = line.split(omittingEmptySubsequences: false) { "|;&(`\n".contains($0) }.last ?? ""
     var tokens = command.split(omittingEmptySubsequences: false) { " <>".contains($0) }.map(String.init)
     let word = tokens.removeLast()
     let isRedirection = command.dropLast(word.count).last { $0 != " " }.map("<>".contains) ?? false
     let all =
       isRedirection
-      ? pathCompletions(for: word, at: location)
-      : completionCandidates(for: word, after: tokens.filter { !$0.isEmpty }, at: location)
+      ? pathCompletions(for: word, at: prompt)
+      : completionCandidates(for: word, after: tokens.filter { !$0.isEmpty }, at: prompt)
     return (word, Set(all.filter { $0.hasPrefix(word) }).sorted())
   }
 
-  private func completionCandidates(for prefix: String, after arguments: [String], at location: CommandLocation)
+  private func completionCandidates(for prefix: String, after arguments: [String], at prompt: LabShellSession)
     -> [String]
   {
     let rest = Array(arguments.dropFirst())
     switch arguments.first {
     case nil where !prefix.contains("/"):
-      return location.programs + CommandLocation.pagePrograms + ShellLanguage.ownCommands
+      return prompt.machine.programs + CommandLocation.pagePrograms + ShellLanguage.ownCommands
     case "swarmlab" where rest.first != "chaos": return InLabSwarmlabCommand.completions(after: rest)
     case "swarmlab" where rest == ["chaos"]: return FaultParser.verbs.map(\.word) + ["ls"]
     case "swarmlab" where rest.first == "chaos":
       return backend.nodeNames + ["all", "followers", "leader", "managers", "workers"]
     case "ping", "curl", "wget", "nc", "nslookup", "dig": return backend.nodeNames
     case "docker-machine": return rest.isEmpty ? [] : backend.nodeNames
-    case "docker-compose": return completionCandidates(for: prefix, after: ["docker", "compose"] + rest, at: location)
+    case "docker-compose": return completionCandidates(for: prefix, after: ["docker", "compose"] + rest, at: prompt)
     case "docker":
       switch DockerShellCompletion(after: rest, wantsFlag: prefix.hasPrefix("-"), plugins: [ComposeCommandLine.outline])
       {
       case .words(let arguments): return arguments
       case .names(let kind):
-        return fetchObjectNames(ofKind: kind, at: location) ?? pathCompletions(for: prefix, at: location)
+        return fetchObjectNames(ofKind: kind, at: prompt.machine) ?? pathCompletions(for: prefix, at: prompt)
       }
-    default: return pathCompletions(for: prefix, at: location)
+    default: return pathCompletions(for: prefix, at: prompt)
     }
   }
 
@@ -70,12 +70,11 @@ extension LiveLabSession {
   }
 
   /// Returns the entries of the folder that a partial path names. Folders end in a slash.
-  private func pathCompletions(for partialPath: String, at location: CommandLocation) -> [String] {
-    let prompt = prompts.session(at: location)
+  private func pathCompletions(for partialPath: String, at prompt: LabShellSession) -> [String] {
     prompt.files.syncWithNode()
     let typed = partialPath.lastIndex(of: "/").map { String(partialPath[...$0]) } ?? ""
     let folder = FileTree.absolutePath(
-      (typed.hasPrefix("~/") ? location.home + typed.dropFirst() : typed) + ".", from: prompt.directory)
+      (typed.hasPrefix("~/") ? prompt.machine.home + typed.dropFirst() : typed) + ".", from: prompt.directory)
     return ((try? prompt.files.tree.listDirectory(folder)) ?? []).filter { !$0.hasPrefix(".") || partialPath != typed }
       .map {
         name in

@@ -8,6 +8,10 @@ const SCREEN_PIECE =
   /\x1b\[([0-?]*)[ -/]*([@-~])|\x1b\][^\x07\x1b\n]*(?:\x07|\x1b\\)|\x1b[ -/]*[0-~]|[\x00-\x1f]|[^\x00-\x1f]+/g;
 const SCREEN_HALF_ORDER = /\x1b(\[[0-?]{0,16})?$/;
 
+// Removes colours and other control sequences from a line.
+export const withoutControlSequences = line =>
+  line.replace(SCREEN_PIECE, piece => piece >= ' ' || piece === '\t' ? piece : '');
+
 export class DeskScreen {
   element = el('div', { class: 'desk-lines', role: 'log' });
   #lines = [''];
@@ -18,6 +22,10 @@ export class DeskScreen {
   // The last line, which stands before the input and not among the others.
   get openLine() {
     return this.#lines.at(-1);
+  }
+
+  get text() {
+    return this.#lines.join('\n');
   }
 
   write(more) {

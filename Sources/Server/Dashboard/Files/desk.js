@@ -1,81 +1,63 @@
-// The desk: one or two panes of terminals, beside the text of a lab.
-import { el } from './dom.js';
-import { DeskBook } from './desk-book.js';
-import { TerminalConnection } from './terminal-connection.js';
+// The working area of the dashboard: one or two panes of terminals, and the lesson beside them.
+import { el, patch } from './dom.js';
 import { toBase64 } from './file-editor.js';
+import './korean-terminal.js';
+import { onLanguageChange, t } from './language.js';
+import { LessonView } from './lesson-view.js';
 import { splitter } from './splitter.js';
+import { TerminalConnection } from './terminal-connection.js';
 import { TerminalPane } from './terminal-pane.js';
+import { loadTerminals, saveTerminals } from './terminal-storage.js';
 
-const DESK_LARGEST_FILE = 1 << 20;
-const DESK_HELP = 'Tab completes the command. '
-  + 'On an empty line, or after Escape, Tab moves the focus out of the terminal. Control C interrupts.';
+const maxLabFileBytes = 1 << 20;
 
 export class Desk {
-  book;
+  lesson;
+  #link = new TerminalConnection();
   #notice = el('p', { class: 'desk-notice', 'aria-live': 'polite' });
-  #splitButton = el('button', {
-    class: 'desk-size', 'aria-pressed': 'false', onclick: () => this.#toggleSplit(),
-  }, 'Split');
-  #panes;
+  #keyHelp = el('p', { id: 'desk-help', class: 'sr-only' });
+  #panes = [
+    new TerminalPane(0, this.#link, () => this.#setMessage(''), () => this.#renderTools()),
+    new TerminalPane(1, this.#link, () => this.#setMessage('')),
+  ];
   #nodes = [];
   #isPaused = false;
-  #trouble = '';
+  #isDisconnected = false;
+  #message = '';
+  // Changes when the lab is recreated.
   #labStamp = null;
+  // The place of the running block's latest command; null between blocks.
+  #blockPlace = null;
   #opener;
   #element;
-  #link;
 
-  // `restart` makes the lab anew for its lesson.
+  // `restart` recreates the lab for its lesson.
   constructor(element, restart) {
     this.#element = element;
-    this.#link = new TerminalConnection();
-    const listeners = {
-      terminals: (news) => this.#hear(news),
-      choices: (news) => this.#panes[news.pane].terminal(news.place).offer(news),
-      progress: (news) => this.book.showProgress(news),
-      clicked: (news) => this.book.finish(news),
-      trouble: ({ text }) => this.#tell(text),
-      turn: ({ place, script }) => this.#turnTo(place).remember(script),
-      book: (news) => this.#openLesson(news),
-      found: () => {
-        this.#tell('');
-        for (const pane of this.#panes) pane.look();
-      },
-      lost: () => {
-        for (const pane of this.#panes) pane.lose();
-        this.#tell('The lab does not answer. The terminals reconnect when it is running again.');
-      },
-    };
-    for (const [type, listener] of Object.entries(listeners)) this.#link.on(type, listener);
-    this.book = new DeskBook(message => this.#link.send(message), restart);
-    const hideButton = el('button', { class: 'desk-hide', onclick: () => this.hide() }, 'Hide');
-    this.#panes = [[this.#splitButton, hideButton], []]
-      .map((tools, number) => new TerminalPane(number, this.#link, () => this.#tell(''), tools));
-    const [first, second] = this.#panes.map((pane) => pane.element);
-    second.hidden = true;
-    const row = el('div', { class: 'terminal-panes' },
-      first, splitter('pane-width', 'Width of the first terminal', 'vertical', () => first, () => row), second);
-    const page = () => document.body;
-    element.append(
-      this.book.element, splitter('lesson-width', 'Width of the lesson', 'vertical', () => this.book.element, page),
-      splitter('board-height', 'Height of the node view', 'horizontal', () => document.querySelector('main'), page),
-      el('div', { class: 'terminals desk-shells' }, row, this.#notice, el('p', { id: 'desk-help', class: 'sr-only' }, DESK_HELP)));
-    addEventListener('beforeunload', (event) => {
-      if (this.#panes.some((pane) => pane.hasUnsavedFile)) event.preventDefault();
+    this.#listenToServer();
+    this.lesson = new LessonView(this.#link, restart);
+    this.#buildLayout();
+    this.#restore(loadTerminals());
+    this.#render();
+    onLanguageChange(() => this.#render());
+    document.addEventListener('visibilitychange', () => this.#save());
+    addEventListener('pagehide', () => this.#save());
+    // A page cannot intercept Ctrl+W, which deletes a word in a shell and closes the tab in a browser.
+    addEventListener('beforeunload', event => {
+      this.#save();
+      if (this.#panes.some(pane => pane.hasWork)) event.preventDefault();
     });
   }
 
   setNodes(nodes) {
-    const next = nodes.map(({ name, up }) => ({ name, up }));
-    if (JSON.stringify(next) === JSON.stringify(this.#nodes)) return;
-    this.#nodes = next;
-    for (const pane of this.#panes) pane.setNodes(next);
-    this.#tell();
+    this.#nodes = nodes;
+    for (const pane of this.#panes) pane.setNodes(nodes);
+    this.#renderNotice();
   }
 
   show(place) {
     if (!this.#element.contains(document.activeElement)) this.#opener = document.activeElement;
-    this.#turnTo(place);
+    this.#select(place);
     this.#panes[0].focus();
     this.#panes[0].element.scrollIntoView({ block: 'nearest' });
   }
@@ -87,14 +69,90 @@ export class Desk {
 
   run(place, command) {
     this.show(place);
-    this.#panes[0].terminal(place).remember(command);
-    this.#link.send({ do: 'enter', place, text: command });
+    this.#panes[0].terminal(place).run(command);
   }
 
   async openFile(file) {
-    this.#turnTo(this.#panes[0].place ?? 'laptop');
-    if (file.size > DESK_LARGEST_FILE) return this.#tell(`${file.name} is larger than 1 MiB, the limit for a lab file.`);
+    this.#select(this.#panes[0].place ?? 'laptop');
+    if (file.size > maxLabFileBytes) return this.#setMessage(t('{name} is larger than 1 MiB, the limit for a lab file.', file));
     this.#link.send({ do: 'open', name: file.name, bytes: toBase64(new Uint8Array(await file.arrayBuffer())) });
+  }
+
+  #buildLayout() {
+    const [first, second] = this.#panes.map(pane => pane.element);
+    second.hidden = true;
+    const row = el('div', { class: 'terminal-panes' },
+      first, splitter('pane-width', 'Width of the first terminal', 'vertical', () => first, () => row), second);
+    const page = () => document.body;
+    this.#element.append(
+      this.lesson.element,
+      splitter('lesson-width', 'Width of the lesson', 'vertical', () => this.lesson.element, page),
+      splitter('board-height', 'Height of the node view', 'horizontal', () => document.querySelector('main'), page),
+      el('div', { class: 'terminals' }, row, this.#notice, this.#keyHelp));
+  }
+
+  #listenToServer() {
+    const link = this.#link;
+    link.on('terminals', message => this.#updateTerminals(message));
+    link.on('choices', message => this.#panes[message.pane].terminal(message.place).showCompletions(message));
+    link.on('trouble', ({ text }) => this.#setMessage(text));
+    link.on('book', message => this.#handleLessonOpened(message));
+    link.on('turn', ({ place }) => this.#followBlock(place));
+    link.on('clicked', () => { this.#blockPlace = null; });
+    link.on('found', () => {
+      this.#isDisconnected = false;
+      this.#setMessage('');
+      for (const pane of this.#panes) pane.reportSize();
+    });
+    link.on('lost', () => {
+      this.#isDisconnected = true;
+      this.#blockPlace = null;
+      for (const pane of this.#panes) pane.handleDisconnect();
+      this.#renderNotice();
+    });
+  }
+
+  #updateTerminals({ terminals, paused }) {
+    const start = performance.now();
+    for (const update of terminals) this.#panes[update.pane].update(update);
+    this.#isPaused = paused;
+    this.#renderNotice();
+    // A flood of output gets at most a quarter of the page's time.
+    setTimeout(() => this.#link.send({ do: 'more' }), 15 + 3 * (performance.now() - start));
+  }
+
+  #handleLessonOpened({ parts, labStamp }) {
+    const firstPlace = parts.find(part => part.commands)?.commands[0]?.place ?? 'laptop';
+    const isNewLab = this.#labStamp !== null && labStamp !== this.#labStamp;
+    this.#labStamp = labStamp;
+    if (isNewLab) for (const pane of this.#panes) pane.reset(firstPlace);
+    this.#select(this.#panes[0].place ?? firstPlace);
+    if (isNewLab) this.#setMessage(t('This is a new lab.'));
+  }
+
+  // Switches to the tab on which a lesson's block runs its next command.
+  #followBlock(place) {
+    this.#select(place);
+    if (this.#blockPlace === null) this.#panes[0].recap.clear();
+    else this.#panes[0].markUnread(this.#blockPlace);
+    this.#blockPlace = place;
+  }
+
+  #save() {
+    saveTerminals(maxLength => ({
+      labStamp: this.#labStamp,
+      isShown: !this.#element.hidden,
+      focusedPane: this.#panes.findIndex(pane => pane.element.contains(document.activeElement)),
+      panes: this.#panes.map(pane => pane.snapshot(maxLength)),
+    }));
+  }
+
+  #restore(stored) {
+    if (!stored) return;
+    this.#labStamp = stored.labStamp;
+    this.#setShown(stored.isShown);
+    for (const [number, pane] of this.#panes.entries()) pane.restore(stored.panes[number]);
+    this.#panes[stored.focusedPane]?.focus();
   }
 
   #setShown(isShown) {
@@ -103,48 +161,49 @@ export class Desk {
     dispatchEvent(new Event('resize'));
   }
 
-  #turnTo(place) {
+  #select(place) {
     this.#setShown(true);
-    return this.#panes[0].turnTo(place);
-  }
-
-  #openLesson(news) {
-    const first = news.parts.find((part) => part.commands)?.commands[0].place ?? 'laptop';
-    const isNewLab = this.#labStamp !== null && news.labStamp !== this.#labStamp;
-    this.#labStamp = news.labStamp;
-    if (isNewLab) for (const pane of this.#panes) pane.reset(first);
-    this.#turnTo(this.#panes[0].place ?? first);
-    this.book.open(news, isNewLab);
-    if (isNewLab) this.#tell('This is a new lab, at the beginning of the lesson.');
+    this.#panes[0].select(place);
   }
 
   #toggleSplit() {
     const [first, second] = this.#panes;
     second.element.hidden = !second.element.hidden;
-    this.#splitButton.setAttribute('aria-pressed', String(!second.element.hidden));
+    this.#render();
     if (second.element.hidden) return;
-    second.turnTo(second.place ?? first.place);
+    second.select(second.place ?? first.place);
     second.focus();
   }
 
-  #hear({ terminals, paused }) {
-    const start = performance.now();
-    for (const news of terminals) this.#panes[news.pane].hear(news);
-    this.#isPaused = paused;
-    this.#tell();
-    // A flood gets a quarter of the page's time at most.
-    setTimeout(() => this.#link.send({ do: 'more' }), 15 + 3 * (performance.now() - start));
+  #setMessage(text) {
+    this.#message = text;
+    this.#renderNotice();
   }
 
-  #tell(trouble = this.#trouble) {
-    this.#trouble = trouble;
-    const shown = this.#panes.filter((pane) => !pane.element.hidden);
-    let text = trouble;
-    if (this.#isPaused && shown.some((pane) => pane.isBusy)) {
-      text ||= 'The clock is paused. Commands that take time wait until you resume it. Ctrl+C cancels.';
+  #render() {
+    patch(this.#keyHelp, t('Tab completes. On an empty line, or after Escape, Tab leaves the terminal. Control C interrupts.'));
+    for (const pane of this.#panes) pane.render();
+    this.#renderNotice();
+  }
+
+  #renderTools() {
+    const isSplit = String(!this.#panes[1].element.hidden);
+    return [
+      el('button', { class: 'small quiet desk-size', 'aria-pressed': isSplit, onclick: () => this.#toggleSplit() }, t('Split')),
+      el('button', { class: 'small quiet desk-hide', onclick: () => this.hide() }, t('Hide')),
+    ];
+  }
+
+  #renderNotice() { patch(this.#notice, this.#noticeText); }
+
+  get #noticeText() {
+    if (this.#isDisconnected) return t('The lab does not answer. The terminals reconnect when it is running again.');
+    if (this.#message) return this.#message;
+    const shown = this.#panes.filter(pane => !pane.element.hidden);
+    if (this.#isPaused && shown.some(pane => pane.isBusy)) {
+      return t('The clock is paused. Commands that take time wait until you resume it. Ctrl+C cancels.');
     }
-    const dead = this.#nodes.find(({ name, up }) => !up && shown.some((pane) => pane.place === name))?.name;
-    if (dead) text ||= `${dead} is down. To bring it back: swarmlab chaos restart ${dead}`;
-    if (this.#notice.textContent !== text) this.#notice.textContent = text;
+    const downNode = this.#nodes.find(({ name, up }) => !up && shown.some(pane => pane.place === name));
+    return downNode ? t('{name} is down. To bring it back: swarmlab chaos restart {name}', downNode) : '';
   }
 }

@@ -1,5 +1,7 @@
 // The file browser and text editor of one node or of the laptop, with upload and download.
+import { CodeArea } from './code-area.js';
 import { el, patch } from './dom.js';
+import { t } from './language.js';
 
 const largestFile = 4 << 20;
 
@@ -19,75 +21,81 @@ function decodeFile(bytes) {
 
 export class FileEditor {
   #path = el('input', { spellcheck: 'false', autocapitalize: 'off', autocomplete: 'off' });
-  #text = el('textarea', {
-    wrap: 'off', spellcheck: 'false', autocapitalize: 'off', 'aria-label': 'File contents',
-    onkeydown: event => this.#keepIndentation(event), oninput: () => this.#tell('Not saved. Ctrl+S saves.'),
-  });
+  #pathLabel = el('span');
+  #code = new CodeArea(() => this.#setStatus(t('Not saved. Ctrl+S saves.')));
+  #keyHelp = el('p', { class: 'muted' });
   #list = el('ul', { class: 'editor-list' });
   #buttons = el('span', { class: 'bar' });
   #status = el('p', { class: 'editor-status', role: 'status' });
   #picker = el('input', { type: 'file', multiple: '', hidden: '', onchange: () => this.#upload() });
   // The open file or folder: the server's response and, for a text file, its encoding and last saved contents.
   #shown = {};
+  #place;
   #ask;
   #onClose;
 
   // `ask` sends a file request and resolves to the response.
   constructor(place, ask, onClose) {
-    [this.#ask, this.#onClose] = [ask, onClose];
+    this.#place = place;
+    this.#ask = ask;
+    this.#onClose = onClose;
     const onsubmit = event => {
       event.preventDefault();
       this.open(this.#path.value);
     };
     this.element = el('div', { class: 'editor', onkeydown: event => this.#saveOnShortcut(event) },
       el('form', { class: 'bar', onsubmit },
-        el('label', {}, `Path on ${place}`, this.#path), el('button', {}, 'Open'), this.#buttons, this.#picker),
-      this.#list, this.#text, this.#status);
-    this.#draw();
+        el('label', {}, this.#pathLabel, this.#path), this.#buttons, this.#picker),
+      this.#list, this.#code.element, el('div', { class: 'editor-footer' }, this.#status, this.#keyHelp));
+    this.render();
   }
 
-  get isUnsaved() { return this.#shown.saved !== undefined && this.#text.value !== this.#shown.saved; }
+  get isUnsaved() { return this.#shown.saved !== undefined && this.#code.value !== this.#shown.saved; }
 
-  focus() { (this.#text.hidden ? this.#path : this.#text).focus(); }
+  focus() { (this.#code.element.hidden ? this.#path : this.#code).focus(); }
 
   async open(path) {
     if (!this.#mayDiscard()) return;
     const answer = await this.#ask('read', { path });
-    if (answer.error) return this.#tell(answer.error, 'bad');
+    if (answer.error) return this.#setStatus(answer.error, 'bad');
     const bytes = answer.names ? null : fromBase64(answer.bytes);
     const decoded = bytes && decodeFile(bytes);
-    this.#text.value = decoded?.text ?? '';
-    this.#text.setSelectionRange(0, 0);
-    this.#shown = { ...answer, bytes, ...decoded, saved: decoded ? this.#text.value : undefined };
+    this.#code.value = decoded?.text ?? '';
+    this.#shown = { ...answer, bytes, ...decoded, saved: decoded ? this.#code.value : undefined };
     this.#path.value = answer.path;
-    this.#draw();
+    this.render();
     this.focus();
-    if (!bytes) this.#tell('To create a file, type its path and press Enter.');
-    else if (!decoded) this.#tell('This file is not UTF-8 text, so it can only be downloaded.');
-    else if (decoded.isUTF16) this.#tell('This file is UTF-16, and will be saved as UTF-8.');
-    else this.#tell(`${answer.version ? '' : 'New file. '}Ctrl+S saves.`);
+    if (!bytes) this.#setStatus(t('To create a file, type its path and press Enter.'));
+    else if (!decoded) this.#setStatus(t('This file is not UTF-8 text, so it can only be downloaded.'));
+    else if (decoded.isUTF16) this.#setStatus(t('This file is UTF-16, and will be saved as UTF-8.'));
+    else this.#setStatus(t(answer.version ? 'Ctrl+S saves.' : 'New file. Ctrl+S saves.'));
   }
 
-  #draw() {
+  render() {
     const { path, names, bytes, saved } = this.#shown;
-    const button = (label, onclick, look) => el('button', { type: 'button', onclick, class: look }, label);
-    patch(this.#buttons,
-      saved !== undefined && button('Save', () => this.#save(), 'primary'),
-      bytes && button('Download', () => this.#download()), names && button('Upload', () => this.#picker.click()),
-      path && path !== '/' && button('Parent folder', () => this.open(`${path}/..`)),
-      button('Close', () => this.#mayDiscard() && this.#onClose()));
-    patch(this.#list, names?.length === 0 ? el('li', {}, 'This folder is empty.')
+    const button = (label, onclick, look = 'small quiet') => el('button', { type: 'button', onclick, class: look }, label);
+    patch(this.#pathLabel, t('Path on {place}', { place: this.#place }));
+    patch(this.#keyHelp, saved !== undefined && t('Tab indents. Escape, then Tab leaves the text.'));
+    this.#code.setLabel(t('File contents'), this.#keyHelp.textContent);
+    patch(this.#buttons, el('button', { class: 'small quiet' }, t('Open')),
+      saved !== undefined && button(t('Save'), () => this.#save(), 'small primary'),
+      bytes && button(t('Download'), () => this.#download()), names && button(t('Upload'), () => this.#picker.click()),
+      path && path !== '/' && button(t('Parent folder'), () => this.open(`${path}/..`)),
+      button(t('Close'), () => this.#mayDiscard() && this.#onClose()));
+    patch(this.#list, names?.length === 0 ? el('li', {}, t('This folder is empty.'))
       : names?.map(name => el('li', {}, button(name, () => this.open(`${path}/${name}`), 'plain'))));
-    this.#text.hidden = saved === undefined;
-    this.#list.hidden = !this.#text.hidden;
+    this.#code.element.hidden = saved === undefined;
+    this.#list.hidden = !this.#code.element.hidden;
   }
 
-  #tell(text, look) { patch(this.#status, el('span', { class: look }, text)); }
+  #setStatus(text, look) { patch(this.#status, el('span', { class: look }, text)); }
 
-  #mayDiscard() { return !this.isUnsaved || confirm(`Discard your changes to ${this.#shown.path}?`); }
+  #mayDiscard() {
+    return !this.isUnsaved || confirm(t('Discard your changes to {path}?', { path: this.#shown.path }));
+  }
 
   #encoded() {
-    return new TextEncoder().encode(this.#shown.usesCRLF ? this.#text.value.replaceAll('\n', '\r\n') : this.#text.value);
+    return new TextEncoder().encode(this.#shown.usesCRLF ? this.#code.value.replaceAll('\n', '\r\n') : this.#code.value);
   }
 
   // Returns null if the file was not written.
@@ -95,33 +103,34 @@ export class FileEditor {
     const request = { path, bytes: toBase64(bytes) };
     let answer = await this.#ask('write', { ...request, version });
     if (answer.conflict) {
-      answer = confirm(question) ? await this.#ask('write', request) : { error: `${path} was left unchanged.` };
+      answer = confirm(question) ? await this.#ask('write', request) : { error: t('{path} was left unchanged.', { path }) };
     }
-    if (answer.error) this.#tell(`Not saved: ${answer.error}`, 'bad');
+    if (answer.error) this.#setStatus(t('Not saved: {error}', answer), 'bad');
     return answer.error ? null : answer;
   }
 
   async #save() {
-    const [shown, text, bytes] = [this.#shown, this.#text.value, this.#encoded()];
-    if (bytes.length > largestFile) return this.#tell('Not saved: the file is larger than the limit of 4 MiB.', 'bad');
-    const question = `${shown.path} has changed since you opened it. Replace it?`;
+    const [shown, text, bytes] = [this.#shown, this.#code.value, this.#encoded()];
+    if (bytes.length > largestFile) return this.#setStatus(t('Not saved: the file is larger than the limit of 4 MiB.'), 'bad');
+    const question = t('{path} has changed since you opened it. Replace it?', shown);
     const answer = await this.#write(shown.path, bytes, shown.version, question);
     if (!answer) return;
     Object.assign(shown, { version: answer.version, saved: text, bytes });
-    this.#tell('Saved.');
+    this.#setStatus(t('Saved.'));
   }
 
   async #upload() {
     const [files, folder] = [[...this.#picker.files], this.#shown.path];
     this.#picker.value = '';
     const large = files.find(file => file.size > largestFile);
-    if (large) return this.#tell(`Nothing was uploaded: ${large.name} is larger than the limit of 4 MiB.`, 'bad');
+    if (large) return this.#setStatus(t('Nothing was uploaded: {name} is larger than the limit of 4 MiB.', large), 'bad');
     for (const file of files) {
       const bytes = new Uint8Array(await file.arrayBuffer());
-      if (!await this.#write(`${folder}/${file.name}`, bytes, '', `${file.name} already exists. Replace it?`)) return;
+      const question = t('{name} already exists. Replace it?', file);
+      if (!await this.#write(`${folder}/${file.name}`, bytes, '', question)) return;
     }
     await this.open(folder);
-    this.#tell(`Uploaded ${files.map(file => file.name).join(', ')}.`);
+    this.#setStatus(t('Uploaded {names}.', { names: files.map(file => file.name).join(', ') }));
   }
 
   #download() {
@@ -132,16 +141,8 @@ export class FileEditor {
   }
 
   #saveOnShortcut(event) {
-    if (!(event.ctrlKey || event.metaKey) || event.code !== 'KeyS' || this.#text.hidden) return;
+    if (!(event.ctrlKey || event.metaKey) || event.code !== 'KeyS' || this.#code.element.hidden) return;
     event.preventDefault();
     this.#save();
-  }
-
-  #keepIndentation(event) {
-    if (event.key !== 'Enter' || event.isComposing) return;
-    const { value, selectionStart } = this.#text;
-    const line = value.slice(0, selectionStart).split('\n').at(-1);
-    // Unlike assigning to `value`, `insertText` can be undone.
-    if (document.execCommand('insertText', false, `\n${line.match(/^[ \t]*/)[0]}`)) event.preventDefault();
   }
 }
