@@ -30,4 +30,17 @@ import Testing
       #expect(Array(korean.difference(from: try substance(of: name))) == [], "\(name)")
     }
   }
+
+  /// Returns what a student's stored answers and hint counts refer to, which must not depend on the language.
+  private func questionsAndHints(of name: String) throws -> [String] {
+    let lab = try LabDocument(String(contentsOfFile: Self.folder + name, encoding: .utf8))
+    let questions = lab.questions.map { "\($0.name) \($0.kind) \($0.options.map(\.isCorrect))" }
+    return questions + lab.hints.map(\.exercise)
+  }
+
+  @Test("both languages have the same questions, right options and number of hints", arguments: names)
+  func questionsAndHintsMatch(name: String) throws {
+    let koreanName = name.replacingOccurrences(of: ".lab.md", with: ".ko.lab.md")
+    #expect(try questionsAndHints(of: koreanName) == questionsAndHints(of: name))
+  }
 }
