@@ -1,0 +1,77 @@
+// Korean for the presenter's view and the report's playback.
+import { addKorean } from './language.js';
+
+addKorean({
+  // Captions
+  'The timer of {manager} runs out. It asks for votes in term {term}.':
+    '{manager}의 타이머가 끝났습니다. 임기 {term}의 투표를 요청합니다.',
+  '{manager} asks for votes in term {term}.': '{manager} 노드가 임기 {term}의 투표를 요청합니다.',
+  '{to} gets the vote of {voters}.': '{to} 노드가 {voters}의 표를 받습니다.',
+  '{to} is refused by {voters}.': '{voters} 노드가 {to}의 투표 요청을 거절합니다.',
+  'This view shows up to {limit} nodes, and the lab has {count}. Press Esc for the dashboard.':
+    '이 화면은 노드를 {limit}대까지 표시하지만 랩에는 {count}대가 있습니다. Esc를 눌러 대시보드로 돌아가세요.',
+  '{standing}. Tasks keep running, but nothing can change.': '{standing}. 태스크는 계속 실행되지만 아무것도 바꿀 수 없습니다.',
+  'No heartbeat comes from a leader. The first timer to run out starts an election.':
+    '리더의 하트비트가 오지 않습니다. 타이머가 먼저 끝나는 매니저가 선거를 시작합니다.',
+  '{count} nodes': '노드 {count}대',
+  'The leader waits for a heartbeat from {nodes}. No task is replaced until the deadline.':
+    '리더가 {nodes}의 하트비트를 기다립니다. 기한이 지나야 태스크를 교체합니다.',
+  '{name} is assigned to {node}, and does not run yet.': '{name} 태스크가 {node}에 배정되었고 아직 실행 전입니다.',
+  '{node} cannot win without a majority. {leader} leads the others.':
+    '{node} 노드는 과반 없이 당선될 수 없습니다. 나머지는 {leader} 노드가 이끕니다.',
+  '{id} leads. Each of its heartbeats resets the other managers’ election timers.':
+    '리더는 {id}입니다. 리더의 하트비트가 올 때마다 다른 매니저의 선거 타이머가 초기화됩니다.',
+  '{id} leads. Each heartbeat from a node resets that node’s deadline.':
+    '리더는 {id}입니다. 노드가 하트비트를 보낼 때마다 그 노드의 기한이 초기화됩니다.',
+
+  // Heading
+  'Presenter’s view': '발표 화면',
+  'Paused': '일시 정지됨',
+  '{factor}× slower': '{factor}배 느리게',
+  'Replay': '다시 보기',
+  'Catching up': '따라잡는 중',
+  'Live': '실시간',
+  'The lab does not answer. Reconnecting…': '랩이 응답하지 않습니다. 다시 연결하는 중…',
+  'The past cannot be replayed: {message}': '지난 기록을 재생할 수 없습니다: {message}',
+  'Timers and messages were not kept for this part of the history.': '이 구간의 타이머와 메시지는 보관되지 않았습니다.',
+
+  // Stage
+  'Down in {seconds} s': '{seconds}초 후 Down',
+  'leader, term {term}': '리더, 임기 {term}',
+  'candidate, term {term}': '후보, 임기 {term}',
+  'follower, term {term}': '팔로워, 임기 {term}',
+  'Vote?': '투표?',
+  '✓ Yes': '✓ 찬성',
+  '✕ No': '✕ 반대',
+  'Faults for {node}': '{node} 장애 주입',
+  'majority: {count} of {total}': '과반: {total}대 중 {count}대',
+  'minority: {count} of {total}': '소수: {total}대 중 {count}대',
+  'clients': '클라이언트',
+  '{count} failed': '실패 {count}건',
+  'in the last 5 s': '최근 5초',
+
+  // Legend
+  'Legend': '범례',
+  'election timer': '선거 타이머',
+  'heartbeat deadline': '하트비트 기한',
+  'Raft heartbeat': 'Raft 하트비트',
+  'node heartbeat': '노드 하트비트',
+  'update': '변경 사항',
+  'request': '요청',
+  'lost': '유실',
+
+  // Controls
+  'Start a service': '서비스 시작',
+  'Kill the leader': '리더 강제 종료',
+  'Partition': '네트워크 분할',
+  'Play': '재생',
+  'Previous event': '이전 이벤트',
+  'Next event': '다음 이벤트',
+  'Keys and more': '단축키와 추가 기능',
+  'Pause or play': '일시 정지 또는 재생',
+  'Rewind 10 seconds': '10초 되감기',
+  'Replay the election': '선거 다시 보기',
+  'Go to the start': '처음으로',
+  'Go to the end': '끝으로',
+  'Full screen': '전체 화면',
+});

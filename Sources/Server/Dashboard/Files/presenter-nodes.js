@@ -1,0 +1,136 @@
+// Draws a node of the presenter's view: its rings, its state and its tasks.
+import { el } from './dom.js';
+import { t } from './language.js';
+import { faultVerb } from './picture.js';
+import { isHeartbeatOverdue } from './presenter-caption.js';
+import { nodeRadius } from './presenter-layout.js';
+
+// All election rings have the same scale, so the shortest arc is the timer that runs out first.
+const longestElectionTimeoutMs = 19_000;
+const heartbeatRingTicks = 24;
+const taskPillGap = 5;
+const compactPillWidth = 32;
+const nodeSymbols = {
+  leader: 'M0-25 7-9 25-8 11 4 15 21 0 12-15 21-11 4-25-8-7-9z',
+  off: 'M-14-14 14 14M14-14-14 14',
+  frozen: 'M-7-14V14M7-14V14',
+  machine: 'M-17-15h34v30h-34zM-17 0h34M-10-7.5h1M-10 7.5h1',
+};
+
+export const translateTo = ({ x, y }) => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
+const secondsUntil = (deadline, at) => Math.max(0, Math.ceil((deadline - at) / 1000));
+
+// Returns a text that is set smaller, and at last shortened, to fit a width.
+export function fittedText(text, size, width, attributes) {
+  const ems = [...text].reduce((sum, character) => sum + (character > '\u1100' ? 1 : 0.58), 0);
+  const fontSize = Math.max(size * 0.65, Math.min(size, width / ems));
+  const room = Math.round(text.length * width / (ems * fontSize));
+  const shown = room < text.length ? `${text.slice(0, Math.max(0, room - 4))}…${text.slice(-3)}` : text;
+  return el('text', { ...attributes, 'font-size': fontSize.toFixed(1) }, shown);
+}
+
+export function electionRing(share) {
+  const circle = { r: nodeRadius - 6, pathLength: 1, transform: 'rotate(-90)' };
+  return [
+    el('circle', { ...circle, class: 'ring-track' }),
+    el('circle', { ...circle, class: 'election-ring', 'stroke-dasharray': `${share.toFixed(3)} 2` }),
+  ];
+}
+
+export function heartbeatRing(share, radius, isOverdue) {
+  const ticks = Math.ceil(share * heartbeatRingTicks);
+  return el('circle', {
+    class: ['heartbeat-ring', isOverdue && 'overdue'], r: radius, pathLength: heartbeatRingTicks, transform: 'rotate(-90)',
+    'stroke-dasharray': `${'.7 .3 '.repeat(ticks)}0 ${heartbeatRingTicks}`,
+  });
+}
+
+export function presenterNodeView(machine, point, layout, moment) {
+  const { at, timers, isMotionReduced } = moment;
+  const election = timers?.election.get(machine.id);
+  const heartbeat = timers?.heartbeat.get(machine.id);
+  const remainingMs = ({ deadline }) => isMotionReduced ? secondsUntil(deadline, at) * 1000 : Math.max(0, deadline - at);
+  const state = nodeState(machine);
+  const [tone, status] = nodeStatus(machine, moment);
+  const { x, nameY, statusY, anchor } = layout.labelOf(machine.id);
+  const hasElectionRing = Boolean(election?.deadline);
+  const radius = hasElectionRing ? 35 : 46;
+  return el('g', {
+    class: `presenter-node is-${state}`, 'data-key': machine.id, transform: translateTo(point), role: 'img',
+    'aria-label': [machine.id, status, ...visibleTasks(machine).map(task => `${task.name} ${t(task.word)}`)].join(', '),
+  },
+  el('circle', { class: 'halo', r: nodeRadius + 2 }),
+  el('circle', { class: 'disc', r: radius }),
+  hasElectionRing && electionRing(remainingMs(election) / longestElectionTimeoutMs),
+  Boolean(heartbeat?.deadline) && heartbeatRing(remainingMs(heartbeat) / (heartbeat.deadline - heartbeat.at),
+    radius + 8, isHeartbeatOverdue(machine, moment)),
+  nodeCentre(machine, state, election, at),
+  fittedText(machine.id, 29, layout.labelWidth, { class: 'node-name', x, y: nameY, 'text-anchor': anchor }),
+  fittedText(status, 21, layout.labelWidth, { class: ['node-status', tone], x, y: statusY, 'text-anchor': anchor }));
+}
+
+function nodeState({ up, frozen, raft }) {
+  if (!up) return 'off';
+  return frozen ? 'frozen' : raft?.role ?? 'machine';
+}
+
+function nodeCentre(machine, state, election, at) {
+  if (nodeSymbols[state] || !election?.deadline) return el('path', { class: 'symbol', d: nodeSymbols[state] ?? nodeSymbols.machine });
+  const text = state === 'candidate' ? `${election.votes}/${machine.raft.managers.length}` : `${secondsUntil(election.deadline, at)}s`;
+  return el('text', { class: 'node-count' }, text);
+}
+
+// Returns a tone and the most important thing to say about a node.
+function nodeStatus(machine, moment) {
+  const { id, up, frozen, raft, member, faults, swarm } = machine;
+  // A leader without a majority has deadlines, but cannot act on them.
+  if (isHeartbeatOverdue(machine, moment) && moment.picture.standing[0] === 'good') {
+    return ['bad', t('Down in {seconds} s', { seconds: secondsUntil(moment.timers.heartbeat.get(id).deadline, moment.at) })];
+  }
+  if (up && swarm !== 'active') return [null, swarm === 'inactive' ? t('no swarm') : swarm];
+  if (frozen) return ['bad', t('frozen')];
+  if (raft?.role === 'leader') return ['warn', t('leader, term {term}', raft)];
+  if (raft?.role === 'candidate') return ['warn', t('candidate, term {term}', raft)];
+  if (member?.status === 'down') return ['bad', 'Down'];
+  if (!up) return ['bad', t('off')];
+  const fault = faults.find(own => faultVerb(own) !== 'partition');
+  if (fault) return ['bad', fault.words.split(' ').filter(word => word !== id).join(' ')];
+  if (member && member.availability !== 'active') return ['warn', member.availability];
+  return [null, raft ? t('follower, term {term}', raft) : t('worker')];
+}
+
+const visibleTasks = machine => machine.tasks.filter(task => !task.isPast);
+
+// Returns a pill { task, text, width, x, y } for each of a node's tasks. If they do not fit, the last counts the rest.
+export function layOutTaskPills(machine, layout) {
+  const tasks = visibleTasks(machine);
+  const rowWidth = row => row.reduce((sum, pill) => sum + pill.width + taskPillGap, -taskPillGap);
+  let pills = tasks.map(task => {
+    const text = `${task.look === 'broken' ? '✕ ' : ''}${task.name.replace(`.${machine.id}`, '')}`;
+    return { task, text, width: 20 + 12 * text.length };
+  });
+  if (rowWidth(pills) > layout.labelWidth) {
+    const slot = task => task.name.match(/\.(\d{1,2})$/)?.[1] ?? task.name[0];
+    const room = Math.floor((layout.labelWidth + taskPillGap) / (compactPillWidth + taskPillGap));
+    pills = tasks.map(task => ({ task, text: task.look === 'broken' ? '✕' : slot(task), width: compactPillWidth }));
+    if (tasks.length > room) {
+      const rest = { id: `more/${machine.id}`, look: 'more' };
+      pills.splice(room - 2, Infinity, { task: rest, text: `+${tasks.length - room + 2}`, width: 2 * compactPillWidth });
+    }
+  }
+  const centre = layout.toPoint(layout.positions.get(machine.id));
+  const label = layout.labelOf(machine.id);
+  let left = centre.x + label.x - rowWidth(pills) * { start: 0, middle: 0.5, end: 1 }[label.anchor];
+  return pills.map(pill => {
+    const x = left + pill.width / 2;
+    left += pill.width + taskPillGap;
+    return { ...pill, x, y: centre.y + label.tasksY };
+  });
+}
+
+export function taskPillView({ task, text, width }, point) {
+  return el('g', {
+    class: ['task-pill', `is-${task.look}`, task.isOld && 'is-old'], 'data-key': task.id, transform: translateTo(point),
+    style: { '--hue': task.hue ?? 0 },
+  }, el('rect', { x: -width / 2, y: -15, width, height: 30, rx: task.isOld ? 0 : 9 }), el('text', {}, text));
+}

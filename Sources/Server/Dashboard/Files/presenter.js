@@ -1,0 +1,178 @@
+// The presenter's view: the whole swarm scaled to the window, with one caption (docs/reference/presenter.md).
+import { byId, el, patch } from './dom.js';
+import './korean-presenter.js';
+import { t } from './language.js';
+import { Picture } from './picture.js';
+import { captionFor, presenterNodeLimit } from './presenter-caption.js';
+import { demoSteps } from './presenter-demo.js';
+import { PresenterFooter } from './presenter-footer.js';
+import { Playhead } from './presenter-playhead.js';
+import { PresenterSource } from './presenter-source.js';
+import { PresenterStage } from './presenter-stage.js';
+import { clockText } from './timeline.js';
+
+// How often the controls are redrawn, and the stage too while nothing on it moves.
+const presenterIdleWallMs = 200;
+// A longer pause between two frames does not skip any of the animation.
+const longestFrameWallMs = 250;
+
+export class Presenter {
+  #board;
+  #controls;
+  #history;
+  #source;
+  #playhead;
+  #stage;
+  #footer;
+  #dialog = null;
+  #heading;
+  #lastFrameTime = 0;
+  #nextFullDrawTime = 0;
+  #reducedMotion = matchMedia('(prefers-reduced-motion: reduce)');
+
+  // A running lab has `controls`, and a report has its `history` document instead.
+  constructor(board, controls, history) {
+    this.#board = board;
+    this.#controls = controls;
+    this.#history = history;
+  }
+
+  open() {
+    if (this.#dialog || !this.#board.film) return;
+    this.#source = new PresenterSource();
+    this.#playhead = new Playhead(this.#source, this.#controls);
+    this.#stage = new PresenterStage(this.#controls && (name => this.#nodeMenu(name)));
+    this.#footer = new PresenterFooter(this.#playhead, () => this.#dialog.close());
+    this.#heading = el('div', { class: 'presenter-heading' });
+    this.#dialog = el('dialog', {
+      class: 'presenter', tabindex: -1, 'aria-label': t('Presenter’s view'), 'aria-busy': true,
+      onclose: () => this.#close(), onkeydown: event => this.#handleKey(event), onclick: event => this.#handleClick(event),
+    }, this.#heading, this.#stage.element, this.#footer.element);
+    document.body.append(this.#dialog);
+    this.#dialog.showModal();
+    this.#dialog.focus();
+    this.#board.isCovered = true;
+    if (this.#controls) {
+      document.addEventListener('visibilitychange', this.#connectWhileVisible);
+      this.#connectWhileVisible();
+    } else {
+      this.#source.loadHistory(this.#history);
+      this.#playhead.seek(this.#board.isPast ? this.#board.at : 0);
+    }
+    this.#animate(this.#dialog);
+  }
+
+  #close() {
+    document.removeEventListener('visibilitychange', this.#connectWhileVisible);
+    if (document.fullscreenElement) document.exitFullscreen();
+    this.#source.disconnect();
+    this.#dialog.remove();
+    this.#dialog = null;
+    this.#board.isCovered = false;
+    this.#board.redraw();
+  }
+
+  // A paused lab costs nothing, and staying connected to it keeps the playhead's place.
+  #connectWhileVisible = () => {
+    if (!document.hidden) this.#source.connect(this.#controls.labPath);
+    else if (!this.#source.clock.paused) this.#source.disconnect();
+  };
+
+  #handleKey(event) {
+    if (this.#source.film) this.#footer.handleKey(event);
+    this.#nextFullDrawTime = 0;
+  }
+
+  // After a click with the mouse, Space must pause, and not press that button again.
+  #handleClick({ detail, target }) {
+    if (detail > 0 && target.closest('button:not([aria-haspopup])')) this.#dialog.focus();
+    this.#nextFullDrawTime = 0;
+  }
+
+  #animate(dialog) {
+    if (dialog !== this.#dialog) return;
+    requestAnimationFrame(() => this.#animate(dialog));
+    const now = performance.now();
+    const elapsed = Math.min(now - this.#lastFrameTime, longestFrameWallMs);
+    this.#lastFrameTime = now;
+    const source = this.#source;
+    if (!source.film) {
+      patch(this.#heading, el('p', { class: 'presenter-caption', role: 'status' }, source.problem));
+      return;
+    }
+    const before = this.#playhead.at;
+    this.#playhead.advance(elapsed);
+    const isMotionReduced = this.#reducedMotion.matches;
+    const isAnimating = !isMotionReduced && (this.#playhead.at !== before || this.#stage.isMoving);
+    if (now >= this.#nextFullDrawTime) {
+      this.#nextFullDrawTime = now + presenterIdleWallMs;
+      this.#footer.draw(source, this.#controls ? demoSteps(this.#controls, this.#presentPicture()) : []);
+      dialog.setAttribute('aria-busy', source.isLoading);
+    } else if (!isAnimating) {
+      return;
+    }
+    const moment = { ...source.momentAt(this.#playhead.at), isMotionReduced };
+    this.#drawHeading(moment);
+    this.#stage.draw(moment, source);
+  }
+
+  #drawHeading(moment) {
+    const { kind, text } = captionFor(moment, this.#source);
+    const slowRate = this.#source.script.slowRateAt(moment.at);
+    this.#dialog.classList.toggle('is-slow', slowRate !== null);
+    patch(this.#heading,
+      el('p', { class: ['presenter-caption', kind, text.length > 110 && 'is-long'], role: 'status' }, el('span', {}, text)),
+      el('div', { class: 'presenter-clock' },
+        el('div', { role: 'timer' }, clockText(moment.at, slowRate ? 3 : 1), slowRate && microsecondDigits(moment.at)),
+        el('div', { class: 'presenter-mode' }, this.#modeText(slowRate))),
+      el('p', { class: 'presenter-note' }, this.#noteView(moment)),
+      el('p', { class: 'presenter-services' }, moment.picture.services.slice(0, 3).map(serviceTallyView)));
+  }
+
+  #modeText(slowRate) {
+    if (this.#playhead.isPaused) return t('Paused');
+    if (slowRate) return t('{factor}× slower', { factor: Number((1 / slowRate).toPrecision(2)).toLocaleString('en') });
+    if (!this.#playhead.isFollowing) return t('Replay');
+    return this.#playhead.isCatchingUp ? t('Catching up') : t('Live');
+  }
+
+  // Shows a problem, or else the dashboard's last command with any error.
+  #noteView({ timers, picture }) {
+    const { problem, isLoading } = this.#source;
+    if (problem) return el('span', { class: 'bad' }, problem);
+    if (!timers && !isLoading && picture.machines.length <= presenterNodeLimit) {
+      return t('Timers and messages were not kept for this part of the history.');
+    }
+    return [...byId('command').cloneNode(true).childNodes];
+  }
+
+  // The lab as it is now, which commands act on. The playhead may be behind it.
+  #presentPicture() {
+    const { film } = this.#board;
+    return new Picture(film.sceneAt(film.end));
+  }
+
+  #nodeMenu(name) {
+    const picture = this.#presentPicture();
+    const machine = picture.machines.find(({ id }) => id === name);
+    const goToPresent = { label: t('Go to the end'), run: () => this.#playhead.goToEnd() };
+    if (!machine) return [[goToPresent]];
+    const runInPresent = item => () => {
+      goToPresent.run();
+      item.run();
+    };
+    return this.#controls.nodeMenu(machine, picture).map(items =>
+      items.filter(item => item && item.label !== t('Terminal')).map(item => ({ ...item, run: runInPresent(item) })));
+  }
+}
+
+function microsecondDigits(at) {
+  return el('b', {}, String(Math.floor(at % 1 * 1000)).padStart(3, '0'));
+}
+
+function serviceTallyView({ name, replicas, tasks }) {
+  const wanted = tasks.filter(task => !task.isPast && !task.isUnwanted);
+  const count = wanted.filter(task => task.runs).length;
+  const total = replicas ?? wanted.length;
+  return el('span', { class: count < total && 'warn' }, `${name} ${t('{count}/{total} running', { count, total })}`);
+}
