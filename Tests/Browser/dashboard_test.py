@@ -166,6 +166,7 @@ class Failures(Stage):
             page = self.open(**options)
             self.assert_accessible()
             page.get_by_label("As seen by").select_option("manager3")
+            self.shows("#belief", "As seen by manager3")
             self.click("worker2")
             self.assert_accessible()
             self.assertTrue(page.evaluate("() => document.documentElement.scrollWidth <= innerWidth"))
