@@ -11,7 +11,7 @@ extension ExperimentReport {
       return
         "<li class=\"card\"><p><strong>\(entry.title.markupEscaped)</strong></p>\(Self.htmlParagraphs(entry.details))"
         + sections[cause.sectionIndex].chartHTML(ofSeed: cause.seed, longestOutage: longest)
-        + (cause.command.isEmpty ? "" : "<pre>\(cause.command.markupEscaped)</pre>") + "</li>"
+        + (cause.command.isEmpty ? "" : "<pre tabindex=\"0\">\(cause.command.markupEscaped)</pre>") + "</li>"
     }
     let scenarios = sections.map { section in
       let seeds = Set(section.breachesBySeed.map(\.seed) + [section.worstRun?.seed].compactMap { $0 }).sorted()

@@ -10,6 +10,7 @@ import { icon } from './icons.js';
 import { onLanguageChange, t } from './language.js';
 import { LessonPicker } from './lesson-picker.js';
 import { delay, requestJSON } from './request.js';
+import { StudentBar } from './student-bar.js';
 
 // A tab that has been hidden for so long lets go of the lab, which then does nothing for it.
 const hiddenPatience = 60_000;
@@ -29,6 +30,7 @@ class Dashboard {
   #timer = null;
   // In a class: the student's name, and the path of the published ports.
   #about = {};
+  #studentBar = null;
 
   constructor() {
     this.board.liveControls = this.controls;
@@ -57,6 +59,7 @@ class Dashboard {
       this.controls.labName = lab.name;
       this.#about = await requestJSON(`${labPath}about`);
       if (!this.#about.student) return;
+      this.#studentBar ??= new StudentBar(byId('student-tools'), byId('student-notices'));
       this.controls.labName = 'lab';
       patch(byId('notice'), this.#about.problem);
       if (this.#about.problem) setTimeout(() => patch(byId('notice')), problemDuration);

@@ -15,10 +15,6 @@ const nodeFaultTags = {
   'fill-disk': 'disk full', hang: 'task hung', unhealthy: 'task unhealthy',
 };
 
-// The larger side of a partition is not drawn as broken.
-const impairs = ({ sides }, id) => sides.some(side => side.includes(id) && sides.every(other => side.length <= other.length));
-const isImpaired = machine => machine.faults.some(fault => impairs(fault, machine.id));
-
 export function truthView(board, picture) {
   const total = picture.machines.length;
   return [
@@ -70,7 +66,7 @@ function storeLagText(raft, truth) {
 
 // Puts managers above workers. Each side of a partition gets its own column, as do nodes that are on neither side.
 function nodeLayoutView(picture, partition, cardView) {
-  const shown = picture.machines.filter((machine, index) => index < nodeTileLimit || isImpaired(machine))
+  const shown = picture.machines.filter((machine, index) => index < nodeTileLimit || isImpaired(picture, machine))
     .slice(0, 2 * nodeTileLimit);
   const sideOf = ({ id }) => partition?.sides.findIndex(side => side.includes(id)) ?? -1;
   const columns = [0, 1, -1].map(side => ({
@@ -78,14 +74,19 @@ function nodeLayoutView(picture, partition, cardView) {
     managers: shown.filter(machine => machine.isManager && sideOf(machine) === side),
     workers: shown.filter(machine => !machine.isManager && sideOf(machine) === side),
   })).filter(column => column.managers.length + column.workers.length > 0);
-  const widths = columns.map(({ managers, workers }) => Math.min(4, Math.max(managers.length, workers.length)));
-  const style = { 'grid-template-columns': widths.map(width => `minmax(0, ${width}fr)`).join(' ') };
-  return el('div', { class: ['node-columns', partition && 'partitioned'], style },
+  const widths = columns.map(({ managers, workers }) => Math.max(managers.length, workers.length));
+  const style = { 'grid-template-columns': widths.map(width => `minmax(var(--node-width), ${width}fr)`).join(' ') };
+  return el('div', { class: 'node-columns', style },
     columns.map(({ side, managers, workers }) => el('div', { class: 'node-column', 'data-side': 'AB'[side] },
       el('p', { class: 'node-column-title' }, partition && partitionSideTitle(picture, side, managers.length)),
       el('div', { class: 'rank' }, managers.map(cardView)),
       el('div', { class: 'gap' }, el('span', { class: 'tag outside' }, t('outside'))),
       el('div', { class: ['rank', shown.length > nodeCardLimit && 'dense'] }, workers.map(cardView)))));
+}
+
+// The side of a partition that has a majority of the managers is not drawn as broken.
+function isImpaired(picture, { id, faults }) {
+  return faults.some(fault => fault !== picture.partition || !picture.majoritySide.has(id));
 }
 
 function partitionSideTitle(picture, side, count) {
@@ -100,12 +101,12 @@ function actualNodeCard(board, picture, machine) {
   const faults = machine.faults.filter(fault => fault !== picture.partition);
   const containerNames = others.slice(0, 6).map(container => container.name.replace(/\.\w{25}$/, ''));
   return nodeCardView(board, picture, machine, {
-    classes: [leads && 'leads', isImpaired(machine) && 'hurt', !up && 'dead'],
+    classes: [leads && 'leads', isImpaired(picture, machine) && 'hurt', !up && 'dead'],
     tags: [
       leads && tag('warn', t('★ Leader')), raft?.role === 'candidate' && tag('warn', t('asks for votes')),
       !up && faults.length === 0 && tag('bad', t('off')),
       up && machine.swarm !== 'active' && tag('muted', t(machine.swarm === 'inactive' ? 'no swarm' : machine.swarm)),
-      faults.map(fault => tag(impairs(fault, id) ? 'bad' : 'muted', nodeFaultText(fault, id))),
+      faults.map(fault => tag('bad', nodeFaultText(fault, id))),
     ],
     controls: board.controls,
     note: others.length > 0 && t('Containers: {names}', { names: containerNames.join(', ') }),

@@ -37,6 +37,9 @@ export class Picture {
     this.unplaced = (byNode.get(null) ?? []).filter(task => !task.isPast);
     // The newest partition, which is drawn as a wall.
     this.partition = this.faults.findLast(fault => faultVerb(fault) === 'partition');
+    const managers = this.machines.filter(machine => machine.isManager);
+    const hasMajority = side => 2 * managers.filter(({ id }) => side.includes(id)).length > managers.length;
+    this.majoritySide = new Set(this.partition?.sides.find(hasMajority));
     // One that is cut off may still think that it leads, in an older term.
     this.leader = this.machines.filter(machine => machine.raft?.role === 'leader')
       .sort((a, b) => b.raft.term - a.raft.term)[0];
