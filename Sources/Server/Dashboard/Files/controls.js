@@ -12,6 +12,7 @@ const controlButton = (label, onclick, attributes) => el('button', { onclick, ..
 
 export class Controls {
   labName = 'lab';
+  labPath = labPath;
   paused = false;
   speed = null;
 
@@ -38,12 +39,13 @@ export class Controls {
     return this.#post(`clock/${verb}`, body, ['clock', verb, ...Object.values(body).map(String)]);
   }
 
-  // Pauses the clock, and advances it to the next event.
+  // Pauses the clock, and advances it to the next event. Resolves to whether it advanced.
   async step() {
-    if (!await this.clock('pause')) return;
+    if (!await this.clock('pause')) return false;
     const { events, message } = await requestJSON(`${labPath}next`);
-    if (events > 0) await this.clock('step', { events });
-    else this.#showStatus(message ?? t('Paused. No event is due in the next minute.'));
+    if (events > 0) return this.clock('step', { events });
+    this.#showStatus(message ?? t('Paused. No event is due in the next minute.'));
+    return false;
   }
 
   startWebService({ leader }) {

@@ -9,6 +9,7 @@ import { Film, isMark } from './film.js';
 import { icon } from './icons.js';
 import { onLanguageChange, t } from './language.js';
 import { LessonPicker } from './lesson-picker.js';
+import { Presenter } from './presenter.js';
 import { delay, requestJSON } from './request.js';
 import { StudentBar } from './student-bar.js';
 
@@ -24,13 +25,14 @@ class Dashboard {
   desk = new Desk(byId('desk'), request => this.lessons.restart(request));
   lessons = new LessonPicker(this.desk);
   controls = new Controls(this.board, this.desk);
+  presenter = new Presenter(this.board, this.controls);
+  studentBar = null;
   #nodes = new Map();
   #feed = null;
   #past = null;
   #timer = null;
   // In a class: the student's name, and the path of the published ports.
   #about = {};
-  #studentBar = null;
 
   constructor() {
     this.board.liveControls = this.controls;
@@ -45,7 +47,8 @@ class Dashboard {
   #drawHeaderButtons() {
     patch(byId('extras'),
       el('button', { class: 'quiet', onclick: () => this.lessons.open() }, icon('lessons'), t('Lessons')),
-      el('button', { class: 'quiet', onclick: () => this.#toggleDesk() }, icon('terminal'), t('Terminals')));
+      el('button', { class: 'quiet', onclick: () => this.#toggleDesk() }, icon('terminal'), t('Terminals')),
+      el('button', { class: 'quiet', onclick: () => this.presenter.open() }, icon('present'), t('Present')));
   }
 
   #connect() {
@@ -59,7 +62,7 @@ class Dashboard {
       this.controls.labName = lab.name;
       this.#about = await requestJSON(`${labPath}about`);
       if (!this.#about.student) return;
-      this.#studentBar ??= new StudentBar(byId('student-tools'), byId('student-notices'));
+      this.studentBar ??= new StudentBar(byId('student-tools'), byId('student-notices'));
       this.controls.labName = 'lab';
       patch(byId('notice'), this.#about.problem);
       if (this.#about.problem) setTimeout(() => patch(byId('notice')), problemDuration);
