@@ -9,7 +9,7 @@ import SimBase
 /// A running classroom: its stored settings and its students' labs. It must be used from one event loop only.
 final class Classroom {
   let folder: ClassroomFolder
-  let lessons: [ClassroomLesson]
+  private var catalog: ClassroomLessonCatalog
   let loop: any EventLoop
   private(set) var record: PersistedClassroomState
   private(set) var labs: [Int: StudentLab] = [:]
@@ -20,11 +20,10 @@ final class Classroom {
 
   private static let longestName: Int = 60
 
-  /// Creates the classroom. `lessons` must not be empty.
-  init(_ record: PersistedClassroomState, in folder: ClassroomFolder, lessons: [ClassroomLesson], loop: any EventLoop) {
+  init(_ record: PersistedClassroomState, in folder: ClassroomFolder, catalog: ClassroomLessonCatalog, loop: any EventLoop) {
     self.record = record
     self.folder = folder
-    self.lessons = lessons
+    self.catalog = catalog
     self.loop = loop
     for student in record.students { registerStudentLab(student) }
   }
@@ -67,7 +66,7 @@ final class Classroom {
   func lab(withAccessKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
   func lab(withPublishedPortsKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
 
-  func enrollStudent(named typedName: String) throws(ClassroomRequestError) -> PersistedClassroomState.Student {
+  func enrollStudent(named typedName: String, prefersKorean: Bool?) throws(ClassroomRequestError) -> PersistedClassroomState.Student {
     if !record.isOpen {
       throw ClassroomRequestError(403, "This class is closed to new students. Ask your teacher to open it.")
     }
@@ -80,7 +79,7 @@ final class Classroom {
       throw ClassroomRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
     }
     let number = record.nextStudentNumber(in: folder)
-    try performStorageWrite { try StudentResults.createEmptyResultsFile(for: folder.labFolder(ofStudent: number)) }
+    try performStorageWrite { try StudentResults.createEmptyResultsFile(for: folder.labFolder(ofStudent: number), prefersKorean: prefersKorean) }
     let student = try updateAndPersistState { $0.addStudent(named: name, number: number) }
     registerStudentLab(student).start()
     return student
@@ -92,6 +91,21 @@ final class Classroom {
     byKey = byKey.filter { $0.value !== lab }
     bySiteKey = bySiteKey.filter { $0.value !== lab }
     return lab.deleteLabAndResults()
+  }
+
+  func isHandRaised(in lab: StudentLab) -> Bool {
+    record.students.contains { $0.number == lab.student.number && $0.handRaisedAt != nil }
+  }
+
+  /// Raises or lowers a student's hand. Raising is rate-limited, because each change is flushed to disk.
+  func setHand(raised isRaised: Bool, in lab: StudentLab, at date: Timestamp) throws(ClassroomRequestError) {
+    guard isRaised != isHandRaised(in: lab),
+      let index = record.students.firstIndex(where: { $0.number == lab.student.number })
+    else { return }
+    if isRaised, !lab.handLimit.tryConsume() {
+      throw ClassroomRequestError(429, "You raised your hand too often. Try again in ten seconds.")
+    }
+    try updateAndPersistState { $0.students[index].handRaisedAt = isRaised ? date.wholeSeconds : nil }
   }
 
   @discardableResult
@@ -119,11 +133,36 @@ final class Classroom {
 
   // MARK: Lessons
 
+  var lessons: [ClassroomLesson] { catalog.lessons }
+
+  /// The lesson that the teacher has started for all.
+  var assignedLesson: ClassroomLesson { lesson(withID: record.lesson) ?? lessons[0] }
+
+  /// Picks up the lessons that the teacher has added or edited.
+  func reloadLessons() {
+    for failure in catalog.reloadChangedFiles() { CurrentProcess.log(failure) }
+  }
+
+  /// Returns the same lesson in the other language, or nil if the class has none.
+  func translation(of original: ClassroomLesson) -> ClassroomLesson? {
+    // A teacher's edited copy of a built-in lesson is not translated by the built-in translation.
+    let folder = original.lesson.path.dropLast(original.lesson.id.count)
+    let path = folder + original.lesson.name + (original.lesson.isKorean ? ".lab.md" : ".ko.lab.md")
+    return lessons.first { $0.lesson.path == path }
+  }
+
+  /// Returns a lesson in the language that a student has chosen, if it exists in that language.
+  func version(of lesson: ClassroomLesson, for results: StudentResults) -> ClassroomLesson {
+    guard let prefersKorean = results.prefersKorean, prefersKorean != lesson.lesson.isKorean else { return lesson }
+    return translation(of: lesson) ?? lesson
+  }
+
   func lesson(withID id: String?) -> ClassroomLesson? { lessons.first { $0.lesson.id == id } }
 
   /// Returns the student's current lesson, or the classroom's current lesson if the student has none.
   func currentLesson(of lab: StudentLab) -> ClassroomLesson {
-    lesson(withID: StudentResults(of: lab.folder).lessonID) ?? lesson(withID: record.lesson) ?? lessons[0]
+    let results = StudentResults(of: lab.folder)
+    return lesson(withID: results.lessonID) ?? version(of: assignedLesson, for: results)
   }
 
   /// The lesson that follows the class's current lesson, in the same language if possible.
@@ -131,7 +170,7 @@ final class Classroom {
     let rest = lessons.drop { $0.lesson.id != record.lesson }
     guard let present = rest.first?.lesson else { return nil }
     let later = rest.filter { $0.lesson.name != present.name }
-    let isChosen = { (lesson: ClassroomLesson) in self.record.lessonPaths.contains(lesson.lesson.path) }
+    let isChosen = { (lesson: ClassroomLesson) in self.catalog.chosenPaths.contains(lesson.lesson.path) }
     return later.first(where: isChosen)
       ?? later.first { $0.lesson.isKorean == present.isKorean && $0.lesson.name > present.name } ?? later.first
   }

@@ -2,12 +2,14 @@ import EngineTypes
 import HTTP
 import LabStore
 import NIOCore
+import OSSupport
 import SimBase
 
 /// Serves a student's published ports through the lab's proxy, which can reach only that lab's nodes.
 ///
 /// The teacher may open these pages, whose content the student controls. Every response is therefore sandboxed: the
-/// page has no origin, storage or cookies, and cannot load anything from other sites.
+/// page has no origin, storage or cookies, and cannot load anything from other sites. A service's cookies stay in
+/// the lab's `CookieJar`.
 extension ClassroomGateway {
   private static let sandboxHeaders: [HTTPHeader] = [
     HTTPHeader(
@@ -28,19 +30,25 @@ extension ClassroomGateway {
       ["GET", "POST", "PUT", "PATCH", "DELETE"].contains(request.method)
     else { throw .notFound }
     let host = "\(parts[0]):\(port)"
-    let headers = request.headers.filter { ["accept", "content-type", "user-agent"].contains($0.name.lowercased()) }
+    let servicePath = "/\(parts[2])"
+    var headers = request.headers.filter { ["accept", "content-type", "user-agent"].contains($0.name.lowercased()) }
+    if let cookies = CookieJar(of: lab.folder, now: date).header(forPort: port, path: servicePath) { headers.append(cookies) }
     let onward = EngineRequest(
-      request.method, "http://\(host)/\(parts[2])\(request.target.drop { $0 != "?" })",
+      request.method, "http://\(host)\(servicePath)\(request.target.drop { $0 != "?" })",
       headers: headers + [HTTPHeader("Host", host)], body: request.body)
     let root = "./" + String(repeating: "../", count: parts[2].count { $0 == "/" })
     lab.requestCount += 1
-    lab.openConnection(to: \.proxy).flatMap { $0.fetchCompleteResponse(onward) }.whenComplete { result in
+    lab.openConnection(to: \.proxy).flatMap { $0.fetchCompleteResponse(onward) }.whenComplete { [self] result in
       lab.requestCount -= 1
       switch result {
       case .success(let answer) where !lab.byteLimit.tryConsume(answer.body.count):
         client.respondWithError(
           ClassroomRequestError(429, "this lab's ports have reached their traffic limit. Try again in a few seconds"))
-      case .success(let answer): Self.forwardResponseRewritingLinks(answer, fromHost: host, linkRoot: root, to: client)
+      case .success(let answer):
+        // The jar is read again, because another response may have changed it.
+        var jar = CookieJar(of: lab.folder, now: date)
+        do { try jar.storeCookies(of: answer, port: port, path: servicePath) } catch { CurrentProcess.log("\(error)") }
+        Self.forwardResponseRewritingLinks(answer, fromHost: host, linkRoot: root, to: client)
       case .failure(let error): client.respondWithError(error)
       }
     }

@@ -5,8 +5,8 @@ import LabStore
 import Lessons
 import NIOCore
 
-/// The HTTP routes for a student. Most requests are forwarded to the dashboard of the student's lab. Two routes are not
-/// forwarded, so they work even when that lab is not running.
+/// The HTTP routes for a student. Most requests are forwarded to the dashboard of the student's lab. The class answers
+/// the others itself, so they work even when that lab is not running.
 extension ClassroomGateway {
   private static let maxConcurrentRequests: Int = 24
   private static let maxOpenPages: Int = 4
@@ -20,17 +20,17 @@ extension ClassroomGateway {
     try checkRateLimits(request, to: lab)
     switch (request.method, path) {
     case ("GET", "about"):
+      classroom.reloadLessons()
       client.respond(json: [
         "lessons": .array(classroom.lessons.map(\.json)), "student": .string(lab.student.name),
         "sites": .string("../../site/\(lab.student.siteKey)/"),
         "problem": StudentResults(of: lab.folder).problemMessagesJSON(including: lab.startFailure),
       ])
-    case ("POST", "lesson"):
-      let lesson = try request.object["id"].isNull ? classroom.currentLesson(of: lab) : requestedLesson(in: request)
-      if !lab.renewalLimit.tryConsume() {
-        throw ClassroomRequestError(429, "This lab was reset too often. Try again in 20 seconds.")
-      }
-      client.respondWhenFinished(with: lab.recreate(for: lesson))
+    case ("GET", "class"): client.respond(json: classState(for: lab))
+    case ("POST", "hand"):
+      try classroom.setHand(raised: request.flag("raised"), in: lab, at: date)
+      client.respond(json: classState(for: lab))
+    case ("POST", "lesson"): client.respondWhenFinished(with: try startLesson(request, in: lab))
     case ("GET", _), ("POST", _):
       let isPage = path == "desk"
       if isPage, lab.pageCount >= Self.maxOpenPages {
@@ -42,6 +42,23 @@ extension ClassroomGateway {
         to: lab, client: client)
     default: throw .notFound
     }
+  }
+
+  /// Returns what each student's page polls. It reads no file.
+  private func classState(for lab: StudentLab) -> JSON {
+    ["handRaised": .bool(classroom.isHandRaised(in: lab)), "announcement": classroom.record.announcement?.json ?? .null]
+  }
+
+  private func startLesson(_ request: EngineRequest, in lab: StudentLab) throws(ClassroomRequestError) -> EventLoopFuture<Void> {
+    classroom.reloadLessons()
+    let body = try request.object
+    let lesson = try body["id"].isNull ? classroom.currentLesson(of: lab) : requestedLesson(in: request)
+    let section = try body["section"].isNull ? nil : lesson.validatedSection(body["section"])
+    if !lab.renewalLimit.tryConsume() {
+      throw ClassroomRequestError(429, "This lab was reset too often. Try again in 20 seconds.")
+    }
+    let isLanguageChoice = !body["id"].isNull && classroom.translation(of: lesson) != nil
+    return lab.recreate(for: lesson, section: section, isLanguageChoice: isLanguageChoice)
   }
 
   func checkRateLimits(_ request: EngineRequest, to lab: StudentLab) throws(ClassroomRequestError) {

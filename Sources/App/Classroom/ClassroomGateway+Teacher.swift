@@ -9,21 +9,36 @@ import SimBase
 
 /// The teacher's routes; `docs/reference/class.md` lists them.
 extension ClassroomGateway {
+  /// How many labs are recreated at once. Each may run a lesson's commands in an extra process.
+  private static let maxConcurrentRebuilds: Int = 8
+
   func handleTeacherRequest(_ request: EngineRequest, path: Substring, client: HTTPConnection)
     throws(ClassroomRequestError)
   {
+    classroom.reloadLessons()
     switch (request.method, path) {
-    case ("GET", "roster"): loadProgressReport(for: client) { [self] in client.respond(json: rosterJSON($0)) }
-    case ("GET", "results.csv"):
-      loadProgressReport(for: client) { report in
-        var head = EngineResponse.secureResponseHead(contentType: "text/csv; charset=utf-8")
-        head.headers.append(HTTPHeader("Content-Disposition", "attachment; filename=results.csv"))
-        client.sendResponse(head, body: Array(report.csv.utf8))
+    case ("GET", "roster"): sendRoster(to: client)
+    case ("GET", "results.csv"): sendResultsCSV(to: client)
+    case ("GET", _) where path.hasPrefix("commands/"):
+      sendLastCommands(of: try lab(ofStudent: Int64(path.dropFirst("commands/".count))), to: client)
+    case ("POST", "message"):
+      guard let text = try request.object["text"].string else {
+        throw ClassroomRequestError(400, "send `text`; an empty one withdraws the message")
       }
+      let announcement = try Announcement(typed: text, at: date)
+      try classroom.updateAndPersistState { $0.announcement = announcement }
+      client.respond(json: [:])
+    case ("POST", "hand"):
+      try classroom.setHand(raised: request.flag("raised"), in: requestedLab(in: request), at: date)
+      client.respond(json: [:])
+    case ("POST", "goto"):
+      let lab = try requestedLab(in: request)
+      let lesson = classroom.currentLesson(of: lab)
+      let section = try lesson.validatedSection(request.object["section"])
+      client.respondWhenFinished(with: lab.recreate(for: lesson, section: section))
+    case ("POST", "goto-all"): try bringAllLabsToSection(request, respondingTo: client)
     case ("POST", "joins"):
-      guard let isOpen = try request.object["open"].bool else {
-        throw ClassroomRequestError(400, "send `open`: true or false")
-      }
+      let isOpen = try request.flag("open")
       try classroom.updateAndPersistState { $0.isOpen = isOpen }
       client.respond(json: [:])
     case ("POST", "lesson"): try assignToAllStudents(requestedLesson(in: request), respondingTo: client)
@@ -37,45 +52,44 @@ extension ClassroomGateway {
   }
 
   private func requestedLab(in request: EngineRequest) throws(ClassroomRequestError) -> StudentLab {
-    guard let number = try request.object["student"].int, let lab = classroom.labs[Int(number)] else {
+    try lab(ofStudent: request.object["student"].int)
+  }
+
+  private func lab(ofStudent number: Int64?) throws(ClassroomRequestError) -> StudentLab {
+    guard let number, let lab = classroom.labs[Int(number)] else {
       throw ClassroomRequestError(400, "the class has no `student` of this number")
     }
     return lab
   }
 
-  private func loadProgressReport(
-    for client: HTTPConnection, completion use: @escaping (ClassroomProgressReport) -> Void
-  ) {
-    let record = classroom.record
-    let folder = classroom.folder
-    classroom.loop.runOnSeparateThread { ClassroomProgressReport(record, in: folder) }.assumeIsolated().whenSuccess(use)
-  }
-
-  private func rosterJSON(_ report: ClassroomProgressReport) -> JSON {
-    let students = report.json { [self] student in
-      let lab = classroom.labs[student.number]
-      return ["lab": .string("../../lab/\(student.key)/"), "online": .bool(lab?.pageCount ?? 0 > 0)]
-    } startFailure: { [self] student in
-      classroom.labs[student.number]?.startFailure
+  /// Recreates the labs of the students who are in the class's lesson, and runs the lesson up to a section in each.
+  private func bringAllLabsToSection(_ request: EngineRequest, respondingTo client: HTTPConnection) throws(ClassroomRequestError) {
+    let assigned = classroom.assignedLesson
+    let section = try assigned.validatedSection(request.object["section"])
+    let onlyBehind = try request.object["onlyBehind"].isNull ? false : request.flag("onlyBehind")
+    runOnAllStudentLabs(respondingTo: client, concurrency: Self.maxConcurrentRebuilds, failsIfNoneSucceeds: true) { [classroom] lab in
+      let lesson = classroom.currentLesson(of: lab)
+      if lesson.lesson.name != assigned.lesson.name {
+        return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "is in another lesson"))
+      }
+      if onlyBehind, lesson.sectionNumber(of: StudentResults(of: lab.folder)) >= section {
+        return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "has reached this section already"))
+      }
+      return lab.recreate(for: lesson, section: section)
     }
-    return .merging(
-      students,
-      [
-        "lessons": .array(classroom.lessons.map(\.json)), "now": .int(date.unixNanoseconds / 1_000_000_000),
-        "next": classroom.nextLesson.map { .string($0.lesson.id) } ?? .null,
-      ])
   }
 
-  /// Assigns a lesson to every student. Students who already have it keep their labs.
+  /// Assigns a lesson to every student, in the student's language. Students who already have it keep their labs.
   private func assignToAllStudents(_ lesson: ClassroomLesson, respondingTo client: HTTPConnection)
     throws(ClassroomRequestError)
   {
     try classroom.updateAndPersistState { $0.lesson = lesson.lesson.id }
-    runOnAllStudentLabs(respondingTo: client) { [classroom] lab in
-      if StudentResults(of: lab.folder).lesson == lesson.lesson.name {
+    runOnAllStudentLabs(respondingTo: client, concurrency: Self.maxConcurrentRebuilds) { [classroom] lab in
+      let results = StudentResults(of: lab.folder)
+      if results.lesson == lesson.lesson.name {
         return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "has this lesson already"))
       }
-      return lab.recreate(for: lesson)
+      return lab.recreate(for: classroom.version(of: lesson, for: results))
     }
   }
 
@@ -98,11 +112,16 @@ extension ClassroomGateway {
   /// Runs `work` on every student's lab, and responds with JSON. The field `done` counts the labs where the work
   /// succeeded, and `skipped` lists the other students, each with a reason.
   private func runOnAllStudentLabs(
-    respondingTo client: HTTPConnection, failsIfNoneSucceeds failsIfNone: Bool = false,
-    _ work: (StudentLab) -> EventLoopFuture<Void>
+    respondingTo client: HTTPConnection, concurrency: Int = .max, failsIfNoneSucceeds failsIfNone: Bool = false,
+    _ work: @escaping (StudentLab) -> EventLoopFuture<Void>
   ) {
     let labs = classroom.record.students.compactMap { classroom.labs[$0.number] }
-    EventLoopFuture.whenAllComplete(labs.map(work), on: classroom.loop).assumeIsolated().whenSuccess { results in
+    var jobs: [EventLoopFuture<Void>] = []
+    for (index, lab) in labs.enumerated() {
+      let predecessor = index < concurrency ? classroom.loop.makeSucceededVoidFuture() : jobs[index - concurrency]
+      jobs.append(predecessor.recover { _ in }.assumeIsolated().flatMap { work(lab) }.nonisolated())
+    }
+    EventLoopFuture.whenAllComplete(jobs, on: classroom.loop).assumeIsolated().whenSuccess { results in
       var skipped: [JSON] = []
       for case (let lab, .failure(let error)) in zip(labs, results) {
         skipped.append(["name": .string(lab.student.name), "reason": .string("\(error)")])

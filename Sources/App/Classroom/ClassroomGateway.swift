@@ -16,7 +16,7 @@ import SimBase
 /// | `/site/KEY/NODE/PORT/…` | what that student's services serve |
 /// | `/teacher/KEY/…` | the teacher |
 ///
-/// There are no cookies, and all links are relative, so that a reverse proxy may put a path before these.
+/// The browser gets no cookies, and all links are relative, so that a reverse proxy may put a path before these.
 final class ClassroomGateway: HTTPService {
   let classroom: Classroom
   /// The request being relayed for each client connection.
@@ -106,7 +106,13 @@ final class ClassroomGateway: HTTPService {
     if !joinLimits[client.peerAddress, default: TokenBucketRateLimiter(burst: 20, perSecond: 2)].tryConsume() {
       throw ClassroomRequestError(429, "Too many students are joining at once. Try again in a moment.")
     }
-    let student = try classroom.enrollStudent(named: try request.object["name"].string ?? "")
+    let body = try request.object
+    guard body["language"].isNull || ["en", "ko"].contains(body["language"].string) else {
+      throw ClassroomRequestError(400, "`language` is en or ko")
+    }
+    let isKoreanBrowser = request.header("Accept-Language")?.lowercased().prefix(while: \.isLetter) == "ko"
+    let language = body["language"].string ?? (isKoreanBrowser ? "ko" : nil)
+    let student = try classroom.enrollStudent(named: body["name"].string ?? "", prefersKorean: language.map { $0 == "ko" })
     client.respond(json: ["name": .string(student.name), "lab": .string("../lab/\(student.key)/")])
   }
 
@@ -143,6 +149,11 @@ extension String {
   }
 }
 
+extension Timestamp {
+  /// Seconds since 1970.
+  var wholeSeconds: Int64 { unixNanoseconds / 1_000_000_000 }
+}
+
 extension EngineRequest {
   var object: JSON {
     get throws(ClassroomRequestError) {
@@ -151,5 +162,11 @@ extension EngineRequest {
       }
       return body
     }
+  }
+
+  /// Returns a Boolean field of the request's body.
+  func flag(_ name: String) throws(ClassroomRequestError) -> Bool {
+    guard let value = try object[name].bool else { throw ClassroomRequestError(400, "send `\(name)`: true or false") }
+    return value
   }
 }

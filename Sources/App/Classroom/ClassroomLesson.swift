@@ -21,5 +21,19 @@ package struct ClassroomLesson: Sendable {
     self.plan.real = nil
   }
 
+  /// Returns the 1-based number of the section that a student has reached, or 0 before the first.
+  func sectionNumber(of results: StudentResults) -> Int {
+    lesson.document.sections.firstIndex { $0.title == results.section }.map { $0 + 1 } ?? 0
+  }
+
+  /// Returns the section number that a request gives, or throws if the lesson has no such section.
+  func validatedSection(_ value: JSON) throws(ClassroomRequestError) -> Int {
+    let count = lesson.document.sections.count
+    guard let number = value.int, number >= 1, number <= count else {
+      throw ClassroomRequestError(400, "the lesson has \(count) sections: send the number of one as `section`, counting from 1")
+    }
+    return Int(number)
+  }
+
   var json: JSON { ["id": .string(lesson.id), "title": .string(lesson.document.title)] }
 }

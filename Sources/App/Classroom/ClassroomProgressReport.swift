@@ -31,12 +31,12 @@ package struct ClassroomProgressReport: Sendable {
   /// Returns the progress report as JSON. `extra` returns additional JSON fields for a student. `startFailure` returns
   /// the reason why a student's lab did not start.
   package func json(
-    extra: (PersistedClassroomState.Student) -> JSON = { _ in [:] },
+    extra: (PersistedClassroomState.Student, StudentResults) -> JSON = { _, _ in [:] },
     startFailure: (PersistedClassroomState.Student) -> String? = { _ in nil }
   ) -> JSON {
     let students = rows.map { student, results in
       JSON.merging(
-        ["number": .int(Int64(student.number)), "name": .string(student.name)], results.json, extra(student),
+        ["number": .int(Int64(student.number)), "name": .string(student.name)], results.json, extra(student, results),
         ["problem": results.problemMessagesJSON(including: startFailure(student))])
     }
     return [

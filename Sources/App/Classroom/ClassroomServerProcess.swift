@@ -15,12 +15,12 @@ import TLS
 /// The process that serves a class until it receives SIGTERM or SIGINT.
 package struct ClassroomServerProcess {
   private let folder: ClassroomFolder
-  private let lessons: [ClassroomLesson]
+  package let catalog: ClassroomLessonCatalog
   private let credentials: DockerTLSCredentials?
 
-  package init(_ folder: ClassroomFolder, lessons: [ClassroomLesson], credentials: DockerTLSCredentials?) {
+  package init(_ folder: ClassroomFolder, catalog: ClassroomLessonCatalog, credentials: DockerTLSCredentials?) {
     self.folder = folder
-    self.lessons = lessons
+    self.catalog = catalog
     self.credentials = credentials
   }
 
@@ -36,8 +36,8 @@ package struct ClassroomServerProcess {
     pthread_sigmask(SIG_BLOCK, &signals, nil)
 
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
-    let listener = try loop.submit { [folder, lessons, credentials] in
-      let classroom = Classroom(record, in: folder, lessons: lessons, loop: loop)
+    let listener = try loop.submit { [folder, catalog, credentials] in
+      let classroom = Classroom(record, in: folder, catalog: catalog, loop: loop)
       return NIOLoopBound(try ClassroomListener(classroom, credentials: credentials), eventLoop: loop)
     }.wait()
     try loop.flatSubmit { listener.value.startListening() }.wait()

@@ -13,6 +13,8 @@ package struct PersistedClassroomState: Sendable {
     package var number: Int
     package var name: String
     var key: String
+    /// When the student raised a hand, in seconds since 1970; nil while it is down.
+    var handRaisedAt: Int64?
 
     /// An access key for the student's published ports only. It is separate from the student's main `key`, because a
     /// web page served on those ports can read the key from its own URL.
@@ -31,6 +33,7 @@ package struct PersistedClassroomState: Sendable {
   package var lesson: String = ""
   package var isOpen: Bool = true
   package var students: [Student] = []
+  var announcement: Announcement?
   private var lastNumber: Int = 0
   /// The key in the join link. It is short because students type it from a projector.
   private(set) var joinKey: String = PersistedClassroomState.generateAccessKey(length: 10)
@@ -84,12 +87,13 @@ package struct PersistedClassroomState: Sendable {
     teacherKey = try parseAccessKey(stored["teacherKey"])
     url = stored["url"].string
     isOpen = stored["open"] == true
+    announcement = Announcement(json: stored["announcement"])
     lessonPaths = stored["lessonPaths"].strings
     lesson = stored["lesson"].string ?? ""
     if let certificate = stored["tls"][0].string, let key = stored["tls"][1].string { tls = (certificate, key) }
     for student in students {
       guard let number = student["number"].int, let name = student["name"].string else { throw damage }
-      self.students.append(Student(number: Int(number), name: name, key: try parseAccessKey(student["key"])))
+      self.students.append(Student(number: Int(number), name: name, key: try parseAccessKey(student["key"]), handRaisedAt: student["handRaisedAt"].int))
     }
     // Format 1 has no checksum, and a changed digit must not lead a student to another's lab.
     let numbers = Set(self.students.map(\.number))
@@ -98,14 +102,14 @@ package struct PersistedClassroomState: Sendable {
 
   package func write(to folder: ClassroomFolder) throws(LabError) {
     let students = students.map {
-      ["number": .int(Int64($0.number)), "name": .string($0.name), "key": .string($0.key)] as JSON
+      ["number": .int(Int64($0.number)), "name": .string($0.name), "key": .string($0.key), "handRaisedAt": $0.handRaisedAt.map(JSON.int) ?? .null] as JSON
     }
     let stored: JSON = [
       "listen": .string(listen.description), "url": url.map(JSON.string) ?? .null,
       "tls": tls.map { .stringArray([$0.certificate, $0.key]) } ?? .null, "seats": .int(Int64(seats)),
       "lessonPaths": .stringArray(lessonPaths), "lesson": .string(lesson), "open": .bool(isOpen),
       "joinKey": .string(joinKey), "teacherKey": .string(teacherKey), "lastNumber": .int(Int64(lastNumber)),
-      "students": .array(students),
+      "students": .array(students), "announcement": announcement?.json ?? .null,
     ]
     try folder.recordFile.write(stored)
   }

@@ -17,12 +17,18 @@ import OSSupport
 /// Starting and replacing a lab are blocking operations, so they run one at a time on a separate thread. A request
 /// waits only for the operations on its own lab.
 final class StudentLab {
+  /// The new lab runs, but the lesson's set-up or a command before the requested section has failed.
+  private struct LessonPreparationError: Error {
+    let message: String
+  }
+
   let student: PersistedClassroomState.Student
   let folder: LabFolder
   var requestLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 200, perSecond: 40)
   /// Limits the student's traffic, in bytes per second. Request bodies, terminal input and responses from published
   /// ports all count.
   var byteLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: Double(32 << 20), perSecond: Double(512 << 10))
+  var handLimit: TokenBucketRateLimiter = TokenBucketRateLimiter(burst: 10, perSecond: 0.1)
   /// The number of this student's requests that are in progress, including open dashboard terminal connections.
   var requestCount: Int = 0
   var pageCount: Int = 0
@@ -92,15 +98,22 @@ final class StudentLab {
     return enqueueBlockingOperation { folder in
       if StudentLabRepairer.hasLab(in: folder) { return try Self.resumeLab(folder, for: lesson) }
       let isLost = StudentLabRepairer.haveLabFilesDisappeared(folder, StudentResults(of: folder))
-      try Self.createLab(folder, for: lesson, notice: isLost ? StudentLabRepairer.missingLabNotice : nil)
+      try Self.createLab(folder, for: lesson) { results in
+        if isLost { results.add(notice: StudentLabRepairer.missingLabNotice) }
+      }
     }
   }
 
-  /// Replaces the student's lab with a new lab for the given lesson.
-  func recreate(for lesson: ClassroomLesson) -> EventLoopFuture<Void> {
+  /// Replaces the student's lab with a new lab for the given lesson, and runs the lesson up to the 1-based `section`.
+  /// With `isLanguageChoice`, later lessons start in this lesson's language.
+  func recreate(for lesson: ClassroomLesson, section: Int? = nil, isLanguageChoice: Bool = false) -> EventLoopFuture<Void> {
     // Kill the server even if it is still starting, since that would delay this job.
     folder.signalServer(SIGKILL)
-    return enqueueBlockingOperation { try Self.createLab($0, for: lesson) }
+    return enqueueBlockingOperation { folder in
+      try Self.createLab(folder, for: lesson, section: section) { results in
+        if isLanguageChoice { results.recordLanguageChoice(lesson.lesson) }
+      }
+    }
   }
 
   /// Removes the lab and the student's results.
@@ -132,18 +145,21 @@ final class StudentLab {
     guard let hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock()) else { return }
     let repair = StudentLabRepairer(folder: folder, lesson: lesson)
     try repair.validateAndRepairLab()
-    try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: repair.logAndStoreRepairNotice)
+    try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: { repair.logAndStoreRepairNotice($0) })
   }
 
-  private static func createLab(_ folder: LabFolder, for lesson: ClassroomLesson, notice: String? = nil) throws {
+  private static func createLab(_ folder: LabFolder, for lesson: ClassroomLesson, section: Int? = nil, updateResults: (inout StudentResults) -> Void) throws {
     var plan = lesson.plan
     plan.name = folder.name
-    try lesson.lesson.recreateLab(in: folder, plan: plan) {
+    let failure = try lesson.lesson.recreateLab(in: folder, plan: plan, section: section) {
       try StudentResults.updateStoredResults(in: folder) { results in
         results.beginLesson(lesson.lesson)
-        if let notice { results.add(notice: notice) }
+        updateResults(&results)
       }
     }
+    guard let failure else { return }
+    let message = failure.replacing(lesson.lesson.path, with: lesson.lesson.id)
+    throw LessonPreparationError(message: StudentLabRepairer(folder: folder, lesson: lesson).logAndStoreRepairNotice(message))
   }
 
   private func enqueueBlockingOperation(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void>
@@ -154,6 +170,7 @@ final class StudentLab {
       .always { [self] _ in (jobCount, startFailure) = (jobCount - 1, nil) }
       .flatMapErrorThrowing { [self] error in
         if jobCount > 0 { throw ClassroomRequestError(503, "the lab is being replaced") }
+        if let error = error as? LessonPreparationError { throw ClassroomRequestError(409, error.message) }
         // The details contain this machine's paths, so they go only to the teacher's log.
         CurrentProcess.log("\(folder.name): \(error)")
         let cause = (error as? ClassroomRequestError)?.description ?? "the class's log says why"

@@ -50,8 +50,9 @@ struct StudentLabRepairer {
     }
   }
 
-  /// Logs a notice and stores it for the student and the teacher, with this machine's paths removed.
-  func logAndStoreRepairNotice(_ message: String) {
+  /// Logs a notice and stores it for the student and the teacher, with this machine's paths removed. Returns the stored text.
+  @discardableResult
+  func logAndStoreRepairNotice(_ message: String) -> String {
     CurrentProcess.log("\(folder.name): \(message)")
     var text = message
     if let resolved = realpath(folder.absolutePath, nil) {
@@ -63,6 +64,7 @@ struct StudentLabRepairer {
     do { try StudentResults.updateStoredResults(in: folder) { $0.add(notice: notice) } } catch {
       CurrentProcess.log("\(folder.name): this could not be stored with the results: \(error)")
     }
+    return notice
   }
 
   /// Repairs the lab's configuration file, `lab.json`, if it differs from its backup. Neither file has a checksum, so

@@ -64,7 +64,8 @@ struct StartClassroomCommand: ParsableCommand {
     let process = try ClassroomServerProcess(folder, record)
     guard let hold = try folder.server.acquireLock(holdingGlobalLock: folder.server.folders.acquireGlobalLock()) else {
       throw LabError.refused(
-        "\(group.title.lowercased()) is running already. `\(group.suggestedCommandLine(subcommand: "status"))` shows its links; to change its "
+        "\(group.title.lowercased()) is running already. `\(group.suggestedCommandLine(subcommand: "status"))` shows its links, and "
+          + "`\(group.suggestedCommandLine(subcommand: "add")) FILE` adds a lesson. To change its "
           + "settings, run `\(group.suggestedCommandLine(subcommand: "stop"))` first.")
     }
     var isReady = false
@@ -75,6 +76,7 @@ struct StartClassroomCommand: ParsableCommand {
     }
     do {
       for remark in try folder.repairFilesReturningNotices(record) { CommandLineIO.writeError(remark) }
+      process.catalog.warnings.forEach(CommandLineIO.writeError)
       if foreground { return try process.run(holding: hold, onReady: printStartupStatus) }
       try ServerLauncher(folder.server, arguments: ["class", "serve", "--name", group.name])
         .launchOnce(holding: hold, onProgress: { _ in }, onNotice: { _ in })

@@ -1,0 +1,65 @@
+import Dashboard
+import EngineTypes
+import HTTP
+import LabStore
+import Lessons
+import NIOCore
+import SimBase
+
+/// The teacher's reports. The students' files are read on a separate thread, so that no student waits for a report.
+extension ClassroomGateway {
+  func sendRoster(to client: HTTPConnection) {
+    let record = classroom.record
+    let folder = classroom.folder
+    let lessons = classroom.lessons
+    let online = Set(classroom.labs.filter { $0.value.pageCount > 0 }.keys)
+    let startFailures = classroom.labs.compactMapValues(\.startFailure)
+    let now = date.wholeSeconds
+    let ofClass: JSON = [
+      "lessons": .array(lessons.map(\.json)), "now": .int(now),
+      "next": classroom.nextLesson.map { .string($0.lesson.id) } ?? .null,
+      "announcement": record.announcement?.json ?? .null,
+    ]
+    send(.secureResponseHead(contentType: "application/json"), to: client) {
+      let report = ClassroomProgressReport(record, in: folder)
+      let lessonsByID = Dictionary(lessons.map { ($0.lesson.id, $0) }) { first, _ in first }
+      let students = report.json { student, results in
+        let commands = StudentCommandLog(of: folder.labFolder(ofStudent: student.number)).commands
+        let activity = StudentActivity(
+          student: student, results: results, lesson: lessonsByID[results.lessonID],
+          failedCommandCount: commands.prefix(while: \.isFailure).count, isOnline: online.contains(student.number),
+          hasLabFailed: startFailures[student.number] != nil, now: now)
+        return .merging(["lab": .string("../../lab/\(student.key)/")], activity.json)
+      } startFailure: { student in
+        startFailures[student.number]
+      }
+      let results = report.rows.map(\.results)
+      let namesInUse = Set(results.map(\.lesson) + [lessonsByID[record.lesson]?.lesson.name])
+      let summaries = lessons.map(\.lesson).filter { namesInUse.contains($0.name) }.map {
+        LessonSummary($0, results: results).json
+      }
+      return JSON.merging(students, ofClass, ["summaries": .array(summaries)]).text + "\n"
+    }
+  }
+
+  func sendResultsCSV(to client: HTTPConnection) {
+    var head = EngineResponse.secureResponseHead(contentType: "text/csv; charset=utf-8")
+    head.headers.append(HTTPHeader("Content-Disposition", "attachment; filename=results.csv"))
+    send(head, to: client) { [record = classroom.record, folder = classroom.folder] in
+      ClassroomProgressReport(record, in: folder).csv
+    }
+  }
+
+  func sendLastCommands(of lab: StudentLab, to client: HTTPConnection) {
+    send(.secureResponseHead(contentType: "application/json"), to: client) { [folder = lab.folder] in
+      let response: JSON = ["commands": .array(StudentCommandLog(of: folder).commands.map(\.json))]
+      return response.text + "\n"
+    }
+  }
+
+  private func send(_ head: EngineResponse, to client: HTTPConnection, makeBody: @escaping @Sendable () -> String) {
+    classroom.loop.runOnSeparateThread { Array(makeBody().utf8) }.assumeIsolated().whenSuccess { body in
+      client.sendResponse(head, body: body)
+    }
+  }
+}

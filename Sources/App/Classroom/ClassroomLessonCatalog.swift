@@ -1,0 +1,87 @@
+import EmbeddedFiles
+import EngineTypes
+import LabStore
+import Lessons
+import OSSupport
+
+/// The lessons that a class offers: those of `class up --lab`, those of `class add`, and then the built-in ones.
+package struct ClassroomLessonCatalog: Sendable {
+  package typealias Reader = @Sendable (_ path: String) throws -> Lesson
+  package typealias Planner = @Sendable (Lesson) throws -> LabConfiguration
+
+  /// The paths of the lessons that the teacher has named, in order.
+  package private(set) var chosenPaths: [String] = []
+  /// Why lessons of `class add` could not be loaded.
+  package private(set) var warnings: [String] = []
+  private(set) var lessons: [ClassroomLesson] = []
+  private let folder: ClassroomFolder
+  private let read: Reader
+  private let plan: Planner
+  /// The state of each file when it was last read, by path.
+  private var fingerprints: [String: String] = [:]
+
+  package init(paths: [String], in folder: ClassroomFolder, read: @escaping Reader, plan: @escaping Planner) throws {
+    self.folder = folder
+    self.read = read
+    self.plan = plan
+    lessons = try BuiltInLabs.lessons.compactMap(Lesson.init(builtIn:)).map { try ClassroomLesson($0, plan: plan($0)) }
+    for path in paths { try load(path) }
+    warnings = reloadChangedFiles()
+  }
+
+  /// Validates a lesson and offers it, together with its translation. It replaces a built-in lesson of its name.
+  @discardableResult
+  package mutating func load(_ path: String) throws -> Lesson {
+    // A built-in lesson's name must not be taken for a file in the working directory.
+    let lesson = try Lesson(builtIn: path) ?? read(path)
+    let namesake = lessons.map(\.lesson).first { $0.id == lesson.id && $0.path != lesson.path }
+    if let namesake, chosenPaths.contains(namesake.path) {
+      throw LabError.refused(
+        "\(namesake.path) and \(lesson.path) have the same file name, and results are stored by that name. Rename one.")
+    }
+    try offer(lesson)
+    if !chosenPaths.contains(lesson.path) { chosenPaths.append(lesson.path) }
+    if let translation = lesson.translation, translation.path.hasPrefix("/") { try offer(translation) }
+    let order = chosenPaths
+    lessons.sort { order.firstIndex(of: $0.lesson.path) ?? .max < order.firstIndex(of: $1.lesson.path) ?? .max }
+    return lesson
+  }
+
+  /// Loads the lessons that were added or edited since the last call. Returns a message for each that is invalid; its
+  /// last valid version stays on offer.
+  mutating func reloadChangedFiles() -> [String] {
+    var failures: [String] = []
+    var paths = chosenPaths
+    do { paths += try folder.addedLessonPaths() } catch { failures.append("\(error)") }
+    for path in paths {
+      let fingerprint = FileChangeFingerprint(path)?.description ?? ""
+      if fingerprints.updateValue(fingerprint, forKey: path) == fingerprint { continue }
+      do { try load(path) } catch { failures.append("A lesson of the class cannot be loaded: \(error)") }
+    }
+    return failures
+  }
+
+  private mutating func offer(_ lesson: Lesson) throws {
+    let offered = try ClassroomLesson(lesson, plan: plan(lesson))
+    lessons.removeAll { $0.lesson.id == lesson.id }
+    lessons.insert(offered, at: 0)
+  }
+}
+
+extension ClassroomFolder {
+  /// The list that `class add` writes. It is not part of `class.json`, which only a running server may write.
+  private var addedLessonsFile: JSONFileWithBackup { JSONFileWithBackup(path: server.absolutePath + "/lessons.json") }
+
+  fileprivate func addedLessonPaths() throws(LabError) -> [String] {
+    guard addedLessonsFile.exists else { return [] }
+    guard let content = try addedLessonsFile.read().content else {
+      throw .refused("\(addedLessonsFile.path) is damaged. Add its lessons again with `swarmlab class add`.")
+    }
+    return content["paths"].strings
+  }
+
+  /// Stores the paths of the lessons that were added to the class.
+  package func storeAddedLessons(_ paths: [String]) throws(LabError) {
+    try addedLessonsFile.write(["paths": .stringArray(paths)])
+  }
+}
