@@ -1,3 +1,4 @@
+import ClusterControl
 import EmbeddedFiles
 import EngineTypes
 import LabStore

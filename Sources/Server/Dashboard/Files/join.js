@@ -1,60 +1,77 @@
 // The form with which a student joins a class. Links to the labs already joined are saved in local storage.
 import { byId, el, patch } from './dom.js';
+import './korean-join.js';
+import { hasChosenLanguage, language, onLanguageChange, t } from './language.js';
+import { preferenceSwitches } from './preferences.js';
 import { delay, requestJSON } from './request.js';
+import { loadSetting, saveSetting } from './settings.js';
 
 const joinPath = location.pathname.toLowerCase();
+const maxJoinAttempts = 100;
+const joinState = { offeredLabs: [], message: '', isJoining: false };
 
 function joinedLabs() {
   try {
-    return JSON.parse(localStorage.getItem(joinPath)) ?? [];
+    return JSON.parse(loadSetting(joinPath)) ?? [];
   } catch {
     return [];
   }
 }
 
 async function offerJoinedLabs() {
-  const links = [];
-  for (const { name, lab } of joinedLabs()) {
-    const isRemoved = (await requestJSON(`${lab}about`)).status === 403;
-    if (!isRemoved) links.push(el('a', { href: lab }, 'Continue as ', el('bdi', {}, name)));
+  const offeredLabs = [];
+  for (const joined of joinedLabs()) {
+    const isRemoved = (await requestJSON(`${joined.lab}about`)).status === 403;
+    if (!isRemoved) offeredLabs.push(joined);
   }
-  patch(byId('joined'), links);
+  updateJoinForm({ offeredLabs });
   (byId('joined').firstChild ?? byId('name')).focus();
 }
 
 async function join(event) {
   event.preventDefault();
   const name = byId('name').value.trim();
-  const known = joinedLabs().findLast(own => own.name.toLowerCase() === name.toLowerCase());
+  const known = joinedLabs().findLast(joined => joined.name.toLowerCase() === name.toLowerCase());
   if (known && (await requestJSON(`${known.lab}about`)).student) return location.assign(known.lab);
-  byId('join').disabled = true;
-  let answer = await requestJSON(location.pathname, { name });
-  for (let tries = 0; answer.status === 429 && tries < 100; tries++) {
-    patch(byId('message'), 'Many students are joining at once. It will be your turn in a moment…');
+  updateJoinForm({ isJoining: true });
+  // English is also the fallback for other browsers, so it overrides the class's language only if it was chosen.
+  const body = { name, language: hasChosenLanguage() || language() === 'ko' ? language() : null };
+  let answer = await requestJSON(location.pathname, body);
+  for (let attempt = 1; answer.status === 429 && attempt < maxJoinAttempts; attempt++) {
+    updateJoinForm({ message: 'Many students are joining at once. It will be your turn in a moment…' });
     await delay(1000 + 2000 * Math.random());
-    answer = await requestJSON(location.pathname, { name });
+    answer = await requestJSON(location.pathname, body);
   }
-  byId('join').disabled = false;
-  patch(byId('message'), answer.message);
+  updateJoinForm({ isJoining: false, message: answer.message ?? '' });
   if (!answer.lab) return;
-  try {
-    localStorage.setItem(joinPath, JSON.stringify([...joinedLabs(), answer]));
-  } catch {
-    // Without storage the lab's key stays in the address bar.
-  }
+  saveSetting(joinPath, JSON.stringify([...joinedLabs(), answer]));
   location.assign(answer.lab);
 }
 
-document.documentElement.classList.toggle('dark', matchMedia('(prefers-color-scheme: dark)').matches);
-byId('class').className = 'join';
-patch(byId('class'),
-  el('h1', {}, 'Join the class'),
-  el('p', {}, 'You get a Docker Swarm of your own, here in the browser. Your teacher sees your progress and commands.'),
-  el('p', { id: 'joined', class: 'panel' }),
-  el('form', { class: 'panel', onsubmit: join },
-    el('label', { for: 'name' }, 'Your name'),
-    el('input', { id: 'name', required: '', autocomplete: 'name', dir: 'auto' }),
-    el('button', { id: 'join', class: 'primary' }, 'Join')),
-  el('p', { id: 'message', class: 'warn', role: 'alert' }));
+function updateJoinForm(changes) {
+  const { offeredLabs, message, isJoining } = Object.assign(joinState, changes);
+  document.title = `${t('Join the class')} · swarmlab`;
+  patch(byId('class'),
+    el('h1', {}, t('Join the class')),
+    el('p', {}, t('You get a Docker Swarm of your own, here in the browser.')),
+    el('p', { id: 'joined' },
+      offeredLabs.map(({ name, lab }) => el('a', { class: 'card', href: lab }, t('Continue as {name}', { name })))),
+    el('form', { onsubmit: join },
+      el('label', {}, t('Your name'), el('input', { id: 'name', required: '', autocomplete: 'name', dir: 'auto' })),
+      el('p', { class: 'callout' },
+        t('Your teacher sees your terminal: the commands that you run and their output, and also your answers and progress. Type no real passwords.')),
+      el('button', { id: 'join', class: 'primary', disabled: isJoining }, t('Join'))),
+    el('p', { id: 'message', class: 'bad', role: 'alert' }, translateJoinError(message)));
+}
+
+// The server's messages have at most one number, which is a placeholder in their translations.
+function translateJoinError(message) {
+  return t(message.replace(/\d+/, '{number}'), { number: message.match(/\d+/)?.[0] });
+}
+
+byId('header').append(el('span', { class: 'brand' }, 'swarmlab'), preferenceSwitches());
+byId('class').className = 'join card';
+updateJoinForm({});
+onLanguageChange(() => updateJoinForm({}));
 // `pageshow` also fires when the student returns with the Back button.
 addEventListener('pageshow', offerJoinedLabs);

@@ -47,7 +47,7 @@ export class StudentBar {
   #render() {
     patch(this.#controls,
       el('span', { class: 'student-privacy' }, t('Your teacher sees your terminal')),
-      el('button', { class: this.#isHandRaised && 'primary', onclick: () => this.#toggleHand() },
+      el('button', { class: this.#isHandRaised ? 'primary' : 'quiet', onclick: () => this.#toggleHand() },
         this.#isHandRaised ? t('Lower hand') : t('Raise hand')));
     const announcement = this.#announcement;
     const isUnread = announcement && announcement.id !== this.#dismissedID;
@@ -65,6 +65,7 @@ export class StudentBar {
       dismiss();
       this.#render();
     };
-    return el('p', {}, el('strong', {}, title), el('bdi', {}, text), el('button', { onclick }, t('Dismiss')));
+    const dismissButton = el('button', { class: 'quiet small', onclick }, t('Dismiss'));
+    return el('p', { class: 'callout' }, el('strong', {}, title), el('bdi', {}, text), dismissButton);
   }
 }

@@ -1,0 +1,122 @@
+// The teacher's list of students, with those who are stuck first, and the totals of each exercise.
+import { el } from './dom.js';
+import { language, t } from './language.js';
+import { lessonLanguage } from './lesson-names.js';
+import { menuButton } from './menu.js';
+
+// A longer list is split into two tables, side by side.
+const singleTableRowLimit = 15;
+// The reasons to help a student, most urgent first.
+const stuckReasons = {
+  hand: { tone: 'info', label: count => (count > 0 ? t('Hand up for {count} min', { count }) : t('Hand up')) },
+  lab: { tone: 'bad', label: () => t('Lab cannot start') },
+  checks: { tone: 'bad', label: count => t('{count} failed checks', { count }) },
+  commands: { tone: 'bad', label: count => t('{count} failed commands', { count }) },
+  idle: { tone: 'warn', label: count => t('Idle for {count} min', { count }) },
+};
+const exerciseLooks = { passed: ['good', '✓'], failed: ['bad', '✕'], 'not checked': ['muted', '○'] };
+
+// Returns a lesson's sections, totals and tallies, in the page's language if the lesson has a translation.
+export function lessonSummary(roster, id) {
+  const summary = roster.summaries.find(candidate => candidate.id === id);
+  if (!summary) return { title: id, sections: [], exercises: [], questions: [] };
+  const versions = roster.summaries.filter(candidate => candidate.name === summary.name);
+  return versions.find(version => lessonLanguage(version.id) === language()) ?? summary;
+}
+
+export const currentExercises = student => student.exercises.filter(exercise => exercise.lesson === student.lesson);
+
+export function stuckTag({ stuck }) {
+  if (!stuck) return null;
+  const { tone, label } = stuckReasons[stuck.reason];
+  return el('span', { class: ['tag', tone] }, label(stuck.count));
+}
+
+export function exerciseMark({ name, result }) {
+  const [tone, sign] = exerciseLooks[result];
+  const label = `${name}: ${t(result)}`;
+  return el('span', { class: ['exercise-mark', tone], role: 'img', 'aria-label': label, title: label }, sign);
+}
+
+// Describes where a student is. It names the lesson only if that is not the class's.
+export function studentPosition(student, roster) {
+  const summary = lessonSummary(roster, student.lessonID || roster.lesson);
+  const title = summary.sections[student.sectionNumber - 1];
+  const section = title ? `${student.sectionNumber}. ${title}` : t('At the beginning');
+  return summary === lessonSummary(roster, roster.lesson) ? section : `${summary.title} · ${section}`;
+}
+
+export function exerciseTotalsView(roster) {
+  const stuckCount = roster.students.filter(student => student.stuck).length;
+  return roster.students.length > 0 && el('ul', { id: 'totals', 'aria-label': t('Totals') },
+    el('li', { class: ['card', 'stuck-total', stuckCount > 0 && 'bad'] },
+      el('strong', {}, stuckCount), ' ', t('may need help')),
+    lessonSummary(roster, roster.lesson).exercises.map(exerciseTotal));
+}
+
+function exerciseTotal(totals) {
+  const { name, students, passed, failed } = totals;
+  const segment = (tone, count) => el('span', { class: tone, style: { width: `${100 * count / (students || 1)}%` } });
+  return el('li', { class: 'card' },
+    el('p', {}, el('strong', {}, name), ' ', el('span', {}, t('{passed} of {students} passed', totals))),
+    el('div', { class: 'meter' }, segment('good', passed), segment('bad', failed)),
+    el('p', { class: 'muted' }, t('Failing {failed} · hints {usedHints} · solution {usedSolution}', totals)));
+}
+
+export function rosterView(roster, actions, openStudent) {
+  const rows = roster.students.toSorted(byUrgency).map(student => studentRow(student, roster, actions, openStudent));
+  const half = Math.ceil(rows.length / 2);
+  const tables = rows.length > singleTableRowLimit ? [rows.slice(0, half), rows.slice(half)] : [rows];
+  return el('section', { id: 'roster', 'aria-label': t('Students') }, rows.length > 0
+    ? tables.map(rosterTable)
+    : el('div', { class: 'card empty-class' },
+      el('h2', {}, t('Nobody has joined yet. Show this link to your students.')),
+      el('code', { class: 'large-link' }, roster.joinURL)));
+}
+
+function byUrgency(first, second) {
+  const reasons = Object.keys(stuckReasons);
+  const rank = ({ stuck }) => (stuck ? reasons.indexOf(stuck.reason) : reasons.length);
+  return rank(first) - rank(second)
+    || (second.stuck?.count ?? 0) - (first.stuck?.count ?? 0)
+    || Boolean(second.failingExercise) - Boolean(first.failingExercise)
+    || first.name.localeCompare(second.name, undefined, { numeric: true });
+}
+
+function rosterTable(rows) {
+  const headings = [
+    t('Student'), t('Section'), t('Exercises'), t('Problem or last command'), el('span', { class: 'sr-only' }, t('Actions')),
+  ];
+  return el('div', { class: 'card' }, el('table', {},
+    el('thead', {}, el('tr', {}, headings.map(heading => el('th', { scope: 'col' }, heading)))),
+    el('tbody', {}, rows)));
+}
+
+function studentRow(student, roster, actions, openStudent) {
+  const { name, stuck, online } = student;
+  const position = studentPosition(student, roster);
+  const presence = online ? t('online') : t('offline');
+  // The button in the first cell gives the keyboard what a click anywhere in the row does.
+  const onclick = event => {
+    if (!event.target.closest('[aria-haspopup]')) openStudent(student);
+  };
+  return el('tr', { 'data-key': student.number, class: stuck && ['stuck', stuckReasons[stuck.reason].tone], onclick },
+    el('th', { scope: 'row' },
+      el('span', { class: ['presence', online && 'online'], role: 'img', 'aria-label': presence, title: presence }),
+      el('button', { class: 'plain', title: name }, el('bdi', {}, name))),
+    el('td', { title: position }, position),
+    el('td', {}, currentExercises(student).map(exerciseMark)),
+    el('td', {}, stuckTag(student), ' ', problemOrLastCommand(student)),
+    el('td', {}, menuButton(t('Actions for {name}', { name }), () => actions.studentMenu(student))));
+}
+
+function problemOrLastCommand(student) {
+  const { problem, lastCommand } = student;
+  if (problem) return el('span', { class: 'bad', title: problem }, problem);
+  if (student.stuck?.reason === 'checks') {
+    const { name, failure } = currentExercises(student).find(exercise => exercise.name === student.failingExercise);
+    return el('span', { title: failure }, `${name}: ${failure}`);
+  }
+  const hasFailedOnce = student.failedCommands > 0 && !student.stuck;
+  return [hasFailedOnce && el('span', { class: 'tag bad' }, t('failed')), ' ', el('code', { title: lastCommand }, lastCommand)];
+}
