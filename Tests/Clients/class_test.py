@@ -14,17 +14,20 @@ import tempfile
 import unittest
 import urllib.parse
 
-from classroom import Classroom, Student, ask, request, wait_for
+from classroom import SAMPLE_CHECK_LINE, SAMPLE_LESSON, Classroom, Student, ask, request, wait_for
 from websockets.exceptions import ConnectionClosed, InvalidStatus
 
 # A route with the body of its POST, or None for a GET.
 STUDENT_ROUTES = {
     "": None, "about": None, "events": None, "history": None, "next": None, "unmodelled": None, "links": None,
+    "class": None, "hand": {"raised": True}, "events/protocol": None, "history/protocol": None,
     "desk": None, "chaos": {"words": ["kill", "worker1"]}, "run": {"words": ["ping", "-c1", "manager1"]},
     "explain": {"name": "manager1"}, "clock/pause": {}, "clock/step": {}, "clock/resume": {},
     "clock/speed": {"speed": 1}, "clock/advance": {"for": "1s"}, "clock/rewind": {"by": "1ms"}, "lesson": {}}
 TEACHER_ROUTES = {
     "": None, "roster": None, "results.csv": None, "joins": {"open": True}, "fault": {"words": ["cut", "worker2"]},
+    "commands/1": None, "message": {"text": "Hello"}, "hand": {"student": 1, "raised": False},
+    "goto": {"student": 1, "section": 1}, "goto-all": {"section": 1},
     "lesson": {"id": "101-losing-a-quorum.lab.md"}, "reset": {"student": 1}, "remove": {"student": 2}}
 FOREIGN = [
     {"Origin": "http://other.example"}, {"Origin": "http://127.0.0.1:1"}, {"Origin": "null"},
@@ -79,7 +82,8 @@ class Access(ClassTest):
         ada.run("docker service create -d --name of-ada nginx; echo x >of-ada")
         self.assertNotIn("of-ada", bob.run("docker service ls; ls"))
         self.assertIn("only its own lab", bob.run("swarmlab chaos --name student1 kill leader"))
-        for route in ["roster", "status", "files", "ports", "stop", "save", "tls", "lesson/", "../student1/events"]:
+        for route in ["roster", "commands/1", "message", "goto-all", "status", "files", "ports", "stop", "save", "tls",
+                      "lesson/", "../student1/events"]:
             self.assertEqual([status(bob.url + route, body) for body in (None, {})], [404, 404], route)
 
     def test_nothing_of_the_host_is_reached(self):
@@ -246,3 +250,120 @@ class Restarts(ClassTest):
         self.room.kill()
         self.room.verb("stop")
         wait_for(lambda: not self.room.processes())
+
+
+class Teaching(ClassTest):
+    def column(self, key):
+        return [student[key] for student in self.room.teacher("roster")["students"]]
+
+    def test_what_the_teacher_sees_survives_a_killed_server(self):
+        self.up("--lab", str(SAMPLE_LESSON))
+        ada, bob, cy = self.join("Ada"), self.join("Bob"), self.join("Cy")
+        for student, choice in [(ada, 0), (ada, 1), (bob, 1), (cy, 1)]:
+            student.send("answer", question="tasks", choices=[choice])
+        ada.run("false")
+        ada.run("docker service ps nothing", "manager1")
+        bob.send("hint", exercise="network")
+        for _ in range(2):
+            bob.click(SAMPLE_CHECK_LINE)
+        cy.run("docker network create own", "manager1")
+        self.assertEqual(cy.click(SAMPLE_CHECK_LINE), [])
+        ask(cy.url + "hand", {"raised": True})
+        self.room.teacher("message", {"text": " Five\r\nminutes "})
+        self.room.kill()
+        self.room.verb("up")
+
+        self.assertEqual([stuck["reason"] for stuck in self.column("stuck")], ["commands", "checks", "hand"])
+        last = self.room.teacher("commands/1")["commands"][0]
+        self.assertEqual((last["machine"], last["status"], last["output"]), ("manager1", 1, "no such service: nothing"))
+        summary = self.room.teacher("roster")["summaries"][0]
+        self.assertEqual([option["count"] for option in summary["questions"][0]["options"]], [1, 2])
+        self.assertEqual(summary["exercises"], [
+            {"name": "network", "students": 3, "passed": 1, "failed": 1, "usedHints": 1, "usedSolution": 0}])
+        self.assertEqual(ask(ada.url + "class")[1]["announcement"]["text"], "Five minutes")
+
+        self.room.teacher("hand", {"student": 3, "raised": False})
+        self.room.teacher("message", {"text": ""})
+        self.assertEqual(ask(cy.url + "class")[1], {"handRaised": False, "announcement": None})
+        ada.connect()
+        ada.run("true")
+        self.assertEqual([bool(stuck) for stuck in self.column("stuck")], [False, True, False])
+
+    def test_sizes_are_bounded_and_bad_requests_are_refused(self):
+        self.up("--lab", str(SAMPLE_LESSON))
+        ada = self.join("Ada")
+        for _ in range(13):
+            ada.run("seq 5000")
+        ada.run(r"printf 'old\n\033[1A\033[31mnew\033[0m\n'")
+        redrawn, long, *older = (command["output"] for command in self.room.teacher("commands/1")["commands"])
+        self.assertEqual((redrawn, long[0], long[-4:], len(older)), ("new", "…", "5000", 10))
+        self.assertLessEqual(len(long), 3001)
+        for route, body in [
+                ("message", {"text": "a" * 501}), ("message", {}), ("commands/9", None), ("hand", {"student": 1}),
+                ("goto", {"section": 1}), ("goto", {"student": 1, "section": 3}), ("goto-all", {"section": 0}),
+                ("goto-all", {"section": 1, "onlyBehind": "yes"})]:
+            self.assertEqual(status(self.room.teacher_url + route, body), 400, route)
+        self.assertEqual(status(ada.url + "lesson", {"section": "2"}), 400)
+        self.assertEqual(status(self.room.join_url, {"name": "Bob", "language": "fr"}), 400)
+        self.assertIn(429, [status(ada.url + "hand", {"raised": turn % 2 == 0}) for turn in range(60)])
+
+    def test_labs_are_brought_to_a_section_without_an_open_page(self):
+        self.up("--lab", str(SAMPLE_LESSON))
+        ada, bob, cy, dan = (self.join(name) for name in ["Ada", "Bob", "Cy", "Dan"])
+        self.room.teacher("goto", {"student": 1, "section": 2})
+        self.assertEqual(status(bob.url + "lesson", {"section": 2}), 200)
+        ask(dan.url + "lesson", {"id": "101-losing-a-quorum.lab.md"})
+        outcome = self.room.teacher("goto-all", {"section": 2, "onlyBehind": True})
+        self.assertEqual([student["name"] for student in outcome["skipped"]], ["Ada", "Bob", "Dan"])
+        for student in (ada, bob, cy):
+            self.assertEqual(student.run("docker service ls --format '{{.Name}}'"), "web\n")
+
+    def test_a_lesson_is_added_with_its_picture_and_each_language_outlasts_it(self):
+        self.up()
+        ada, bob = self.join("Ada"), self.join("Bob")
+        ask(bob.url + "lesson", {"id": "101-losing-a-quorum.ko.lab.md"})
+        ask(self.room.join_url, {"name": "Cy", "language": "ko"})
+        self.assertEqual(status(self.room.join_url, {"name": "Dan"}, {"Accept-Language": "ko-KR,ko;q=0.9"}), 200)
+        lesson = pathlib.Path(self.room.root, "own.lab.md")
+        self.assertRaisesRegex(RuntimeError, "no such file", self.room.verb, "add", lesson)
+        lesson.write_text(SAMPLE_LESSON.read_text() + "\n![A map](map.svg)\n")
+        lesson.with_name("map.svg").write_text('<svg xmlns="http://www.w3.org/2000/svg"/>')
+        self.room.verb("add", lesson)
+        self.assertEqual(self.room.teacher("roster")["next"], "own.lab.md")
+        self.room.kill()
+        self.room.verb("up")
+        self.assertEqual(self.room.teacher("lesson", {"id": "own.lab.md"})["done"], 4)
+        ada.send("picture", id=1, target="map.svg")
+        self.assertRegex(ada.hear("reply")["result"]["url"], "^data:image/svg")
+        self.room.teacher("lesson", {"id": "102-drain-and-rolling-update.lab.md"})
+        self.assertEqual([".ko." in name for name in self.column("lessonID")], [False, True, True, True])
+
+    def test_a_cookie_returns_only_to_its_own_lab_port_and_path(self):
+        self.up("--lab", str(SAMPLE_LESSON))
+        ada, bob = self.join("Ada"), self.join("Bob")
+        cookies = {
+            "set": "a=1", "deep": "b=2; Path=/only", "age": "a=; Max-Age=0",
+            "expire": "b=; Path=/only; Expires=Thu, 01 Jan 1970 00:00:00 GMT"}
+        locations = "".join(
+            f'location /{path} {{ add_header Set-Cookie "{cookie}"; return 200 ok; }} '
+            for path, cookie in cookies.items())
+        config = 'server { listen 80; location / { return 200 "[$http_cookie]"; } ' + locations + "}"
+        for student in (ada, bob):
+            student.run(f"echo '{config}' | docker config create own -")
+            student.run("docker service create -d -p 80:80 -p 81:80 --config src=own,"
+                        "target=/etc/nginx/conf.d/default.conf nginx:alpine; swarmlab clock advance 1m")
+
+        def visit(student, path):
+            with request(f"{student.sites}worker1/{path}", headers={"Cookie": "browser=1"}) as response:
+                self.assertNotIn("Set-Cookie", response.headers)
+                return response.read().decode()
+
+        visit(ada, "80/set")
+        visit(ada, "80/deep")
+        self.room.kill()
+        self.room.verb("up")
+        self.assertEqual([visit(ada, path) for path in ("80/only/x", "80/onlyx", "81/")], ["[b=2; a=1]", "[a=1]", "[]"])
+        self.assertEqual(visit(bob, "80/"), "[]")
+        visit(ada, "80/age")
+        visit(ada, "80/expire")
+        self.assertEqual(visit(ada, "80/only/x"), "[]")

@@ -4,6 +4,7 @@ import base64
 import contextlib
 import json
 import os
+import pathlib
 import shutil
 import signal
 import subprocess
@@ -16,6 +17,8 @@ import urllib.request
 from websockets.sync.client import connect
 
 PATIENCE = 60
+SAMPLE_LESSON = pathlib.Path(__file__).resolve().with_name("class-sample.lab.md")
+SAMPLE_CHECK_LINE = SAMPLE_LESSON.read_text().splitlines().index("```check network") + 1
 
 
 class NoRedirects(urllib.request.HTTPRedirectHandler):

@@ -20,7 +20,9 @@ final class Classroom {
 
   private static let longestName: Int = 60
 
-  init(_ record: PersistedClassroomState, in folder: ClassroomFolder, catalog: ClassroomLessonCatalog, loop: any EventLoop) {
+  init(
+    _ record: PersistedClassroomState, in folder: ClassroomFolder, catalog: ClassroomLessonCatalog, loop: any EventLoop
+  ) {
     self.record = record
     self.folder = folder
     self.catalog = catalog
@@ -66,7 +68,9 @@ final class Classroom {
   func lab(withAccessKey key: Substring) -> StudentLab? { byKey[SHA256.digest(key.utf8)] }
   func lab(withPublishedPortsKey key: Substring) -> StudentLab? { bySiteKey[SHA256.digest(key.utf8)] }
 
-  func enrollStudent(named typedName: String, prefersKorean: Bool?) throws(ClassroomRequestError) -> PersistedClassroomState.Student {
+  func enrollStudent(named typedName: String, prefersKorean: Bool?) throws(ClassroomRequestError)
+    -> PersistedClassroomState.Student
+  {
     if !record.isOpen {
       throw ClassroomRequestError(403, "This class is closed to new students. Ask your teacher to open it.")
     }
@@ -79,7 +83,9 @@ final class Classroom {
       throw ClassroomRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
     }
     let number = record.nextStudentNumber(in: folder)
-    try performStorageWrite { try StudentResults.createEmptyResultsFile(for: folder.labFolder(ofStudent: number), prefersKorean: prefersKorean) }
+    try performStorageWrite {
+      try StudentResults.createEmptyResultsFile(for: folder.labFolder(ofStudent: number), prefersKorean: prefersKorean)
+    }
     let student = try updateAndPersistState { $0.addStudent(named: name, number: number) }
     registerStudentLab(student).start()
     return student

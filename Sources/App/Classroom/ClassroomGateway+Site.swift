@@ -32,7 +32,9 @@ extension ClassroomGateway {
     let host = "\(parts[0]):\(port)"
     let servicePath = "/\(parts[2])"
     var headers = request.headers.filter { ["accept", "content-type", "user-agent"].contains($0.name.lowercased()) }
-    if let cookies = CookieJar(of: lab.folder, now: date).header(forPort: port, path: servicePath) { headers.append(cookies) }
+    if let cookies = CookieJar(of: lab.folder, now: date).header(forPort: port, path: servicePath) {
+      headers.append(cookies)
+    }
     let onward = EngineRequest(
       request.method, "http://\(host)\(servicePath)\(request.target.drop { $0 != "?" })",
       headers: headers + [HTTPHeader("Host", host)], body: request.body)

@@ -46,10 +46,15 @@ extension ClassroomGateway {
 
   /// Returns what each student's page polls. It reads no file.
   private func classState(for lab: StudentLab) -> JSON {
-    ["handRaised": .bool(classroom.isHandRaised(in: lab)), "announcement": classroom.record.announcement?.json ?? .null]
+    [
+      "handRaised": .bool(classroom.isHandRaised(in: lab)),
+      "announcement": classroom.record.announcement?.json ?? .null,
+    ]
   }
 
-  private func startLesson(_ request: EngineRequest, in lab: StudentLab) throws(ClassroomRequestError) -> EventLoopFuture<Void> {
+  private func startLesson(_ request: EngineRequest, in lab: StudentLab) throws(ClassroomRequestError)
+    -> EventLoopFuture<Void>
+  {
     classroom.reloadLessons()
     let body = try request.object
     let lesson = try body["id"].isNull ? classroom.currentLesson(of: lab) : requestedLesson(in: request)
@@ -83,7 +88,7 @@ extension ClassroomGateway {
       lab.requestCount += step
       if isPage { lab.pageCount += step }
     }
-    let startsProcess = isPage || request.target == "/history"
+    let startsProcess = isPage || request.target.hasPrefix("/history")
     adjustActiveRequestCounts(by: 1)
     lab.openConnection(to: \.page).whenComplete { [self] result in
       switch result {

@@ -63,11 +63,14 @@ extension ClassroomGateway {
   }
 
   /// Recreates the labs of the students who are in the class's lesson, and runs the lesson up to a section in each.
-  private func bringAllLabsToSection(_ request: EngineRequest, respondingTo client: HTTPConnection) throws(ClassroomRequestError) {
+  private func bringAllLabsToSection(_ request: EngineRequest, respondingTo client: HTTPConnection)
+    throws(ClassroomRequestError)
+  {
     let assigned = classroom.assignedLesson
     let section = try assigned.validatedSection(request.object["section"])
     let onlyBehind = try request.object["onlyBehind"].isNull ? false : request.flag("onlyBehind")
-    runOnAllStudentLabs(respondingTo: client, concurrency: Self.maxConcurrentRebuilds, failsIfNoneSucceeds: true) { [classroom] lab in
+    runOnAllStudentLabs(respondingTo: client, concurrency: Self.maxConcurrentRebuilds, failsIfNoneSucceeds: true) {
+      [classroom] lab in
       let lesson = classroom.currentLesson(of: lab)
       if lesson.lesson.name != assigned.lesson.name {
         return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "is in another lesson"))

@@ -112,7 +112,8 @@ final class ClassroomGateway: HTTPService {
     }
     let isKoreanBrowser = request.header("Accept-Language")?.lowercased().prefix(while: \.isLetter) == "ko"
     let language = body["language"].string ?? (isKoreanBrowser ? "ko" : nil)
-    let student = try classroom.enrollStudent(named: body["name"].string ?? "", prefersKorean: language.map { $0 == "ko" })
+    let student = try classroom.enrollStudent(
+      named: body["name"].string ?? "", prefersKorean: language.map { $0 == "ko" })
     client.respond(json: ["name": .string(student.name), "lab": .string("../lab/\(student.key)/")])
   }
 

@@ -30,7 +30,8 @@ package struct ClassroomLesson: Sendable {
   func validatedSection(_ value: JSON) throws(ClassroomRequestError) -> Int {
     let count = lesson.document.sections.count
     guard let number = value.int, number >= 1, number <= count else {
-      throw ClassroomRequestError(400, "the lesson has \(count) sections: send the number of one as `section`, counting from 1")
+      throw ClassroomRequestError(
+        400, "the lesson has \(count) sections: send the number of one as `section`, counting from 1")
     }
     return Int(number)
   }

@@ -80,7 +80,10 @@ struct CookieJar {
     func attribute(_ name: String) -> String? { fields.dropFirst().last { $0.name.lowercased() == name }?.value }
     guard let pair = fields.first, !pair.name.isEmpty, attribute("secure") == nil else { return nil }
 
-    let requestFolder = "/" + requestPath.split(separator: "/", omittingEmptySubsequences: false).dropFirst().dropLast().joined(separator: "/")
+    let requestFolder =
+      "/"
+      + requestPath.split(separator: "/", omittingEmptySubsequences: false).dropFirst().dropLast().joined(
+        separator: "/")
     var cookie = Cookie(port: Int64(port), name: pair.name, value: pair.value, path: requestFolder)
     if let path = attribute("path"), path.hasPrefix("/") { cookie.path = path }
     if let lifetime = attribute("max-age").flatMap({ Int32($0) }) {

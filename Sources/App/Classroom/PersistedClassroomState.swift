@@ -93,7 +93,10 @@ package struct PersistedClassroomState: Sendable {
     if let certificate = stored["tls"][0].string, let key = stored["tls"][1].string { tls = (certificate, key) }
     for student in students {
       guard let number = student["number"].int, let name = student["name"].string else { throw damage }
-      self.students.append(Student(number: Int(number), name: name, key: try parseAccessKey(student["key"]), handRaisedAt: student["handRaisedAt"].int))
+      self.students.append(
+        Student(
+          number: Int(number), name: name, key: try parseAccessKey(student["key"]),
+          handRaisedAt: student["handRaisedAt"].int))
     }
     // Format 1 has no checksum, and a changed digit must not lead a student to another's lab.
     let numbers = Set(self.students.map(\.number))
@@ -102,7 +105,10 @@ package struct PersistedClassroomState: Sendable {
 
   package func write(to folder: ClassroomFolder) throws(LabError) {
     let students = students.map {
-      ["number": .int(Int64($0.number)), "name": .string($0.name), "key": .string($0.key), "handRaisedAt": $0.handRaisedAt.map(JSON.int) ?? .null] as JSON
+      [
+        "number": .int(Int64($0.number)), "name": .string($0.name), "key": .string($0.key),
+        "handRaisedAt": $0.handRaisedAt.map(JSON.int) ?? .null,
+      ] as JSON
     }
     let stored: JSON = [
       "listen": .string(listen.description), "url": url.map(JSON.string) ?? .null,

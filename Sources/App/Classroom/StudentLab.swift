@@ -106,7 +106,9 @@ final class StudentLab {
 
   /// Replaces the student's lab with a new lab for the given lesson, and runs the lesson up to the 1-based `section`.
   /// With `isLanguageChoice`, later lessons start in this lesson's language.
-  func recreate(for lesson: ClassroomLesson, section: Int? = nil, isLanguageChoice: Bool = false) -> EventLoopFuture<Void> {
+  func recreate(for lesson: ClassroomLesson, section: Int? = nil, isLanguageChoice: Bool = false) -> EventLoopFuture<
+    Void
+  > {
     // Kill the server even if it is still starting, since that would delay this job.
     folder.signalServer(SIGKILL)
     return enqueueBlockingOperation { folder in
@@ -145,10 +147,13 @@ final class StudentLab {
     guard let hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock()) else { return }
     let repair = StudentLabRepairer(folder: folder, lesson: lesson)
     try repair.validateAndRepairLab()
-    try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: { repair.logAndStoreRepairNotice($0) })
+    try ServerLauncher(folder).launch(
+      holding: hold, onProgress: { _ in }, onNotice: { repair.logAndStoreRepairNotice($0) })
   }
 
-  private static func createLab(_ folder: LabFolder, for lesson: ClassroomLesson, section: Int? = nil, updateResults: (inout StudentResults) -> Void) throws {
+  private static func createLab(
+    _ folder: LabFolder, for lesson: ClassroomLesson, section: Int? = nil, updateResults: (inout StudentResults) -> Void
+  ) throws {
     var plan = lesson.plan
     plan.name = folder.name
     let failure = try lesson.lesson.recreateLab(in: folder, plan: plan, section: section) {
@@ -159,7 +164,8 @@ final class StudentLab {
     }
     guard let failure else { return }
     let message = failure.replacing(lesson.lesson.path, with: lesson.lesson.id)
-    throw LessonPreparationError(message: StudentLabRepairer(folder: folder, lesson: lesson).logAndStoreRepairNotice(message))
+    throw LessonPreparationError(
+      message: StudentLabRepairer(folder: folder, lesson: lesson).logAndStoreRepairNotice(message))
   }
 
   private func enqueueBlockingOperation(_ job: @escaping @Sendable (LabFolder) throws -> Void) -> EventLoopFuture<Void>

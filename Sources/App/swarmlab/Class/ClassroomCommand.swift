@@ -11,7 +11,8 @@ struct ClassroomCommand: ParsableCommand {
     commandName: "class", abstract: "Teach a class: each student gets a swarm in the browser, from one link.",
     discussion: "Example:\n  swarmlab class up --lab 101 --listen 0.0.0.0",
     subcommands: [
-      StartClassroomCommand.self, AddClassroomLessonCommand.self, ClassStatusCommand.self, ClassStopCommand.self, ClassDownCommand.self,
+      StartClassroomCommand.self, AddClassroomLessonCommand.self, ClassStatusCommand.self, ClassStopCommand.self,
+      ClassDownCommand.self,
       ServeClassroomCommand.self,
     ])
 
