@@ -119,6 +119,10 @@ extension WebServer {
     for (number, forward) in proxy?.forwards ?? [:]
     where forward.awaitedNames.contains(name) && context.mayAdvanceWork(ofProbeRequest: forward.probeRequestID) {
       proxy?.forwards[existing: number].awaitedNames.removeAll { $0 == name }
+      if found.isEmpty, proxy?.config.kind == .nginx {
+        let line = "[error] 30#30: *\(number) \(name) could not be resolved (3: Host not found)\n"
+        out.post(.write(.error, Array(line.utf8)))
+      }
       if forward.awaitedNames.allSatisfy({ $0 == name }) {
         chooseUpstreamServers(for: number, in: context, at: now, into: &out)
       }
