@@ -10,6 +10,7 @@ import Testing
     arguments: [
       "def f: f; f", "[range(1e18)]", "0 | recurse(. + 1)", #""x" * 1e18"#, ".[1e18] = 1",
       "reduce range(99) as $n (0; [., .])", "reduce range(999) as $n (0; [.])", #"reduce range(99) as $n ("x"; . + .)"#,
+      #""a" * 3000 | test("(a|aa)*b|a")"#, #"range(1e9) | "a" | test("(b{99}){99}")"#,
       "setpath([range(9999)]; 1)", String(repeating: "(", count: 5_000), String(repeating: ".a", count: 5_000),
       String(repeating: "1+", count: 5_000),
     ])

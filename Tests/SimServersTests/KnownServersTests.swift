@@ -148,6 +148,15 @@ import Testing
     #expect(town.say("GET votes 7\nCOUNT votes\nSELECT 1\n", on: rows) == "a\n1\nERROR unknown command\n")
   }
 
+  @Test(arguments: [("portainer-ce", "Portainer"), ("eureka_server", "Eureka"), ("board-service", "Boards")])
+  func `a placeholder page is reported as not modelled`(image: String, title: String) {
+    let environment = ProgramEnvironment(hostname: "a", addresses: [], arguments: [])
+    let features = WellKnownImageServers.servers(ofImage: image).flatMap {
+      SimulatedServer($0.server).unmodelledFeatures(in: environment)
+    }
+    #expect(features.contains("a placeholder page stands in for \(title)"))
+  }
+
   @Test func `every known image has a server that starts`() {
     #expect(WellKnownImageServers.names.count > 30)
     for name in WellKnownImageServers.names {

@@ -15,6 +15,7 @@ struct JQBudget {
   private var usedUnits: Int = 0
   private var limitUnits: Int = JQBudget.initialUnits
 
+  var remainingUnits: Int { limitUnits - usedUnits }
   var usedNanoseconds: Int { usedUnits * Self.nanosecondsPerUnit }
 
   /// Allows more work in proportion to the size of an input value.
@@ -25,7 +26,7 @@ struct JQBudget {
   }
 
   mutating func charge(units: Int) throws(JQError) {
-    guard units <= limitUnits - usedUnits else {
+    guard units <= remainingUnits else {
       throw .refused("the filter exceeds the lab's limit of work for one input; simplify it, or give it less input")
     }
     usedUnits += units

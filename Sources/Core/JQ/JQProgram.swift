@@ -49,9 +49,10 @@ public struct JQProgram: Sendable {
 
 /// What a filter gets from the program that runs it.
 public struct JQHost: Sendable {
-  /// Finds all matches of a POSIX extended regular expression. A match is its byte range, then those of its groups.
+  /// Finds the matches of a regular expression. A match is its byte range, then those of its groups. The search
+  /// subtracts its work from `steps`, and gives up once that is negative.
   public typealias RegexSearch =
-    @Sendable (_ pattern: String, _ ignoresCase: Bool, _ text: [UInt8]) throws -> [[Range<Int>?]]
+    @Sendable (JQRegex, _ text: [UInt8], _ steps: inout Int) throws -> [[Range<Int>?]]
 
   /// The global variables, by name without the `$`.
   let variables: SortedMap<String, JSON>
@@ -75,7 +76,7 @@ public enum JQError: Error, Sendable {
   case refused(String)
 
   /// Creates an error that `try` can catch.
-  public init(_ message: String) { self = .raised(.string(message)) }
+  init(_ message: String) { self = .raised(.string(message)) }
 
   public var message: String {
     switch self {

@@ -3,9 +3,9 @@ import SimBase
 
 /// A regular expression in jq's Perl-like syntax, translated to the POSIX extended syntax that the shell can match.
 ///
-/// **Differs from jq:** of several alternatives the longest wins, and `.` and brackets match bytes. Lazy quantifiers,
-/// look-around and back-references are refused.
-struct JQRegex {
+/// **Differs from jq:** character classes cover only ASCII. Lazy quantifiers, look-around and back-references are
+/// refused.
+public struct JQRegex {
   private static let maxPatternBytes: Int = 1_000
   private static let characterClasses: SortedMap<Unicode.Scalar, String> = [
     "d": "0-9", "s": "[:space:]", "w": "[:alnum:]_", "n": "\n", "r": "\r", "t": "\t",
@@ -15,12 +15,13 @@ struct JQRegex {
     "D": "[^0-9]", "S": "\\S", "W": "\\W", "b": "\\b", "A": "^", "z": "$", "<": "<", ">": ">",
   ]
 
-  private var posixPattern: String = ""
+  public private(set) var posixPattern: String = ""
   /// The number in `posixPattern` of each capturing group, with its name or null.
   private var captures: [(number: Int, name: JSON)] = []
   private var groupCount: Int = 0
-  private let ignoresCase: Bool
-  private let isGlobal: Bool
+  public let ignoresCase: Bool
+  /// Whether all matches are wanted, and not only the first.
+  public let isGlobal: Bool
   private var rest: ArraySlice<Unicode.Scalar>
 
   init(pattern: JSON, flags: JSON) throws {
@@ -40,24 +41,24 @@ struct JQRegex {
       throw JQError("\(value.typeAndExcerpt) cannot be matched, as it is not a string")
     }
     let bytes = Array(text.utf8)
-    try budget.charge(units: (bytes.count + JQBudget.unitsPerStep) * (posixPattern.utf8.count + 1))
-    let found = try search(posixPattern, ignoresCase, bytes)
-    let objects = try found.prefix(isGlobal ? found.count : 1).map { ranges in
+    try budget.charge(units: bytes.count + JQBudget.unitsPerStep * posixPattern.utf8.count)
+    var steps = budget.remainingUnits
+    let found = try search(self, bytes, &steps)
+    try budget.charge(units: budget.remainingUnits - steps)
+    let objects = try found.map { ranges in
       guard ranges.count == groupCount + 1 else { throw Self.notModelled("this use of brackets") }
       try budget.charge(units: bytes.count * ranges.count)
-      let groups = try captures.map { capture in
-        JSON.object(try Self.describe(ranges[capture.number], in: bytes) + [JSON.Field("name", capture.name)])
+      let groups = captures.map { capture in
+        JSON.object(Self.describe(ranges[capture.number], in: bytes) + [JSON.Field("name", capture.name)])
       }
-      return JSON.object(try Self.describe(ranges[0], in: bytes) + [JSON.Field("captures", .array(groups))])
+      return JSON.object(Self.describe(ranges[0], in: bytes) + [JSON.Field("captures", .array(groups))])
     }
     return .array(objects)
   }
 
-  private static func describe(_ range: Range<Int>?, in bytes: [UInt8]) throws -> [JSON.Field] {
+  private static func describe(_ range: Range<Int>?, in bytes: [UInt8]) -> [JSON.Field] {
     guard let range else { return [JSON.Field("offset", -1), JSON.Field("string", .null), JSON.Field("length", 0)] }
-    guard let text = String(validating: bytes[range], as: UTF8.self) else {
-      throw notModelled("matching one character outside ASCII")
-    }
+    let text = String(decoding: bytes[range], as: UTF8.self)
     let offset = bytes[..<range.lowerBound].count { !UTF8.isContinuation($0) }
     return [
       JSON.Field("offset", .count(offset)), JSON.Field("length", .count(text.unicodeScalars.count)),
@@ -74,7 +75,7 @@ struct JQRegex {
     case "[": return try translateBrackets()
     case "(": try readGroupPrefix()
     case "*", "+", "?", "}":
-      if let next = rest.first, "*+?".unicodeScalars.contains(next) { throw Self.notModelled("`\(scalar)\(next)`") }
+      if let next = rest.first, "*+?{".unicodeScalars.contains(next) { throw Self.notModelled("`\(scalar)\(next)`") }
     case _ where !scalar.isASCII:
       // The group makes a quantifier apply to all bytes of the character.
       groupCount += 1

@@ -159,7 +159,7 @@ public struct SimulatedProcess: Sendable {
           "swarmlab: the real image may have `\($0)`, but the lab does not model it. Leave the step out."
         }
       }
-      configuration.uninstalledApplets = Persona.StandardToolSet.optionalApplets.filter { !persona.hasTool(named: $0) }
+      configuration.uninstalledApplets = persona.uninstalledApplets(whenRunning: arguments)
       configuration.hasBusybox = persona.toolbox == .busybox
       commands = [EmbeddedShell(shell: ShellProcess(command: arguments, configuration), persona: setting.persona)]
       startAt = now

@@ -60,6 +60,14 @@ extension Persona {
     }
   }
 
+  /// Returns the optional applets that a command starts without. A build step has those that it installs, because its
+  /// package manager writes no files.
+  func uninstalledApplets(whenRunning commandLine: [String]) -> [String] {
+    var persona = self
+    if isForBuilding { persona.addToolsInstalled(byCommand: commandLine.joined(separator: " ")) }
+    return StandardToolSet.optionalApplets.filter { !persona.hasTool(named: $0) }
+  }
+
   /// The names of the image's tools and programs that the simulated shell does not implement, and so runs as external
   /// commands.
   var hostedTools: [String] {

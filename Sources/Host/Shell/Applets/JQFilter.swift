@@ -77,12 +77,13 @@ struct JQFilter: LineFilter {
     variables["ENV"] = .object(invocation.variables.environment.map { JSON.Field($0.key, .string($0.value)) })
     for variable in options.variables { variables[variable.key] = variable.value }
     let unixSeconds = invocation.zeroSeconds + (invocation.now - .zero).seconds
-    return JQHost(variables: variables, unixSeconds: unixSeconds) { pattern, ignoresCase, text in
+    return JQHost(variables: variables, unixSeconds: unixSeconds) { regex, text, steps in
       do throws(PosixRegex.CompileError) {
-        let regex = try PosixRegex(pattern, isExtended: true, ignoresCase: ignoresCase)
-        return regex.allMatches(in: text).map { [$0.range] + $0.groups }
+        let compiled = try PosixRegex(regex.posixPattern, isExtended: true, ignoresCase: regex.ignoresCase)
+        let matches = compiled.perlStyleMatches(in: text, maxCount: regex.isGlobal ? .max : 1, steps: &steps)
+        return matches.map { [$0.range] + $0.groups }
       } catch {
-        throw JQError("Regex failure: \(error.message)")
+        throw JQError.refused("Regex failure: \(error.message)")
       }
     }
   }

@@ -60,6 +60,16 @@ package struct PosixRegex: Sendable {
 
   package func matches(_ bytes: [UInt8]) -> Bool { firstMatch(in: bytes) != nil }
 
+  /// Returns matches as Perl and jq find them, where the first alternative that matches wins. The cost of compiling and
+  /// matching is subtracted from `steps`; if that ends up negative, the result is incomplete.
+  func perlStyleMatches(in bytes: [UInt8], maxCount: Int, steps: inout Int) -> [Match] {
+    var program = program
+    program.wantsLongest = false
+    steps -= program.steps.count
+    var matcher = RegexMatcher(program, bytes)
+    return matcher.matches(maxCount: maxCount, steps: &steps)
+  }
+
   /// Returns all matches from left to right, except an empty match directly after another match.
   func allMatches(in bytes: [UInt8]) -> [Match] {
     var matcher = RegexMatcher(program, bytes)

@@ -53,6 +53,26 @@ struct RegexMatcher {
     return nil
   }
 
+  /// Returns the first `maxCount` matches, by backtracking alone. It subtracts its work from `steps`, and gives up once
+  /// that is negative.
+  mutating func matches(maxCount: Int, steps: inout Int) -> [PosixRegex.Match] {
+    stepsLeft = steps
+    var found: [PosixRegex.Match] = []
+    var at = 0
+    while at <= bytes.count, found.count < maxCount, stepsLeft >= 0 {
+      let isInsideCharacter = at < bytes.count && UTF8.isContinuation(bytes[at])
+      if !isInsideCharacter, case .match(let match) = matchByBacktracking(from: at, endingAt: nil) {
+        found.append(match)
+        at = max(at + 1, match.range.upperBound)
+      } else {
+        at += 1
+      }
+      stepsLeft -= program.groupCount
+    }
+    steps = stepsLeft
+    return found
+  }
+
   /// Finds the start and end of a match by NFA simulation, then backtracks within that range to find the capture
   /// groups.
   private mutating func searchWithNFA(from start: Int) -> PosixRegex.Match? {
