@@ -21,6 +21,13 @@ package struct ConfinedFolder {
     do { return try Files.read(file) } catch { throw .unreadable }
   }
 
+  /// Reads a text file of at most 1 MiB, in any encoding that a lab file may have.
+  func readText(_ relativePath: String) throws(LessonFileError) -> DecodedTextFile {
+    let file = DecodedTextFile(try read(relativePath, maximumMiB: 1))
+    if file.text.utf8.contains(0) { throw .notText }
+    return file
+  }
+
   /// Returns the absolute path of an existing file or folder inside this folder, with symbolic links resolved.
   package func resolve(_ relativePath: String) throws(LessonFileError) -> String {
     let normalized = try Self.normalize(relativePath)
@@ -45,7 +52,7 @@ package struct ConfinedFolder {
     return components.joined(separator: "/")
   }
 
-  private static func realPath(_ path: String) -> String? {
+  static func realPath(_ path: String) -> String? {
     guard let resolved = realpath(path, nil) else { return nil }
     defer { free(resolved) }
     return String(cString: resolved)
@@ -60,6 +67,7 @@ package enum LessonFileError: Error, Equatable, CustomStringConvertible {
   case notAFile
   case unreadable
   case tooLarge(maximumMiB: Int)
+  case notText
   case notAPicture
 
   package var description: String {
@@ -70,6 +78,7 @@ package enum LessonFileError: Error, Equatable, CustomStringConvertible {
     case .notAFile: "it is not a regular file"
     case .unreadable: "it cannot be read; check its permissions"
     case .tooLarge(let maximumMiB): "it is larger than \(maximumMiB) MiB"
+    case .notText: "it is not a text file"
     case .notAPicture: "it is not a PNG, JPEG, GIF, WebP or SVG file"
     }
   }

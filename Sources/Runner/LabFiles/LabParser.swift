@@ -99,7 +99,7 @@ struct LabParser {
         while at < lines.count, lines[at].hasPrefix(" ") || lines[at].hasPrefix("- ") {
           let entry = lines[at].trimmed()
           if entry.hasPrefix("- ") {
-            inner.append((removingQuotes(entry.dropFirst(2).trimmed()), ""))
+            inner.append((Self.removingQuotes(entry.dropFirst(2).trimmed()), ""))
           } else if let pair = parseKeyValue(entry) {
             inner.append(pair)
           } else {
@@ -111,7 +111,7 @@ struct LabParser {
       // A setting without a value is ignored.
       if value.isEmpty, inner.isEmpty, Self.settings.contains(key) { continue }
       switch key {
-      case "title": document.title = removingQuotes(value)
+      case "title": document.title = Self.removingQuotes(value)
       case "seed":
         guard let seed = UInt64(value) else { throw LabFileError(line: number, "seed is not a number: \(value)") }
         document.seed = seed
@@ -128,7 +128,7 @@ struct LabParser {
         }
         document.hasIndependentExercises = value == "independent"
         document.hasGuidedExercises = value == "guided"
-      case "personas": document.personas = removingQuotes(value)
+      case "personas": document.personas = Self.removingQuotes(value)
       case "dockerd":
         for (name, flags) in inner {
           do { document.daemons[name] = try DaemonFlags(arguments: DaemonFlags.splitArguments(flags)) } catch {
@@ -158,9 +158,9 @@ struct LabParser {
   }
 
   /// Returns the text of a YAML scalar, or an empty string if the scalar is null.
-  private func parseScalar(_ text: String) -> String { YAMLScalar(plain: text) == .null ? "" : removingQuotes(text) }
+  private func parseScalar(_ text: String) -> String { YAMLScalar(plain: text) == .null ? "" : Self.removingQuotes(text) }
 
-  private func removingQuotes(_ text: String) -> String {
+  static func removingQuotes(_ text: String) -> String {
     guard text.count > 1, let quote = text.first, quote == "\"" || quote == "'", text.last == quote else { return text }
     return String(text.dropFirst().dropLast())
   }
@@ -203,6 +203,9 @@ struct LabParser {
   }
 
   // MARK: Fences
+
+  /// The kinds of code block that are more than text.
+  static let blockKinds: [String] = ["console", "file", "note", "check", "solution", "wrong", "setup", "predict", "quiz", "hint"]
 
   private mutating func readCodeBlock(_ fence: CodeFence) throws(LabFileError) {
     let first = at

@@ -63,7 +63,7 @@ struct ShellPromptLine: Equatable {
     return ShellPromptLine(machine: .laptop, command: isDirectory ? fields.dropFirst().joined(separator: " ") : rest)
   }
 
-  private static func isKnownCommand(_ name: String) -> Bool {
+  static func isKnownCommand(_ name: String) -> Bool {
     ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(name)
       || ShellLanguage.ownCommands.contains(name)
   }

@@ -61,6 +61,8 @@ struct Fuzzer {
         refusal = try rejectionMessageForRequest(
           method: fields[0], target: fields.dropFirst().first ?? "", body: fields.dropFirst(2).joined())
       case "image:": refusal = try rejectionMessageForPersona(yaml: input)
+      case "lab:": refusal = try rejectionMessageForLabFile(String(input.dropFirst("lab: ".count)))
+      case "import:": refusal = try rejectionMessageForImport(of: String(input.dropFirst("import: ".count)))
       default: refusal = try rejectionMessage(runningScript: input, on: cluster)
       }
     } catch { return "\(error)" }
@@ -96,6 +98,23 @@ struct Fuzzer {
     options.commandTimeout = .seconds(30)
     let lines = LabRunner(document, file: "fuzz", on: host, options: options).runToEnd().steps.flatMap(\.actual)
     return lines.last?.hasPrefix("[exit") == true ? lines.suffix(4).joined(separator: "\n") : nil
+  }
+
+  private func rejectionMessageForLabFile(_ text: String) throws -> String? {
+    MarkdownLinter(try LabDocument(text), file: "fuzz") { _ in nil }.warnings.first
+  }
+
+  /// Imports a page, or a scenario's index if the text is JSON.
+  private func rejectionMessageForImport(of text: String) throws -> String? {
+    let folder = ".build/fuzz-import-\(getpid())"
+    let path = folder + (text.hasPrefix("{") ? "/index.json" : "/post.md")
+    try Files.makeFolder(folder)
+    defer { try? Files.remove(folder) }
+    try Files.write(Array(text.utf8), to: path, flushesToDisk: false)
+    try Files.write(Array("true\n".utf8), to: folder + "/run.sh", flushesToDisk: false)
+    var lesson = try ImportedLesson.read(path, pictureFolder: "pictures")
+    let labFile = try lesson.recordLabFile(named: "fuzz") { try InProcessBackend($0, seed: $1) }
+    return labFile == nil ? "there are no commands" : nil
   }
 
   private func rejectionMessageForPersona(yaml text: String) throws -> String? {

@@ -17,6 +17,7 @@ struct LabFilesCommand: ParsableCommand {
     subcommands: [
       RunLabFileCommand.self, TestLabFileCommand.self, PlayLabFileCommand.self, CheckExercisesCommand.self,
       GoToLessonStepCommand.self, UpdateExpectedOutputsCommand.self, ListLabFilesCommand.self, CopyLabFileCommand.self,
+      ImportLessonCommand.self,
     ])
 
   /// Runs lab files, and prints where the actual output differs from the expected output.
@@ -202,18 +203,22 @@ enum LabFileLoader {
       throw LabError.refused(
         "cannot read \(file): no such file or directory. `\(CommandLineIO.program) lab ls` lists the built-in labs.")
     }
+    let importAdvice =
+      "It looks like a lesson in another format: `\(CommandLineIO.program) lab import \(file)` converts it."
+    if Files.exists(file + "/index.json") { throw LabError.refused("\(file) is a folder.\n\(importAdvice)") }
     let text = try UserEditedFile(path: file).read()
+    var advice: String { ImportedLesson.recognizes(text) ? "\n" + importAdvice : "" }
     let document: LabDocument
     do throws(LabFileError) {
       document = try LabDocument(text)
     } catch {
-      throw error.labError(inFile: file)
+      throw LabFileError(line: error.line, error.message + advice).labError(inFile: file)
     }
     // A file without commands cannot fail, and a user who named the wrong file must not read that it passed.
     if document.commands.isEmpty {
       throw LabError.undecided(
         "\(file) has no commands, so there is nothing to run: write them in blocks that begin with ```console, such as "
-          + "`[root@node1 ~]# docker swarm init`.")
+          + "`[root@node1 ~]# docker swarm init`." + advice)
     }
     return document
   }

@@ -60,6 +60,7 @@ struct InlineElement: Equatable {
   }
 
   private static func parseTag(at bytes: ArraySlice<UInt8>) -> (kind: Kind, end: Int)? {
+    if bytes.starts(with: "<!--".utf8) { return bytes.firstRange(of: "-->".utf8).map { (.text, $0.upperBound) } }
     let inside = bytes.dropFirst().prefix { $0 != UInt8(ascii: ">") && $0 != UInt8(ascii: "<") }
     guard bytes[inside.endIndex...].first == UInt8(ascii: ">") else { return nil }
     let name = decode(inside).drop { $0 == "/" }.prefix { !$0.isWhitespace && $0 != "/" }.lowercased()

@@ -65,13 +65,9 @@ package struct MarkdownLinter {
 }
 
 extension LabDocument {
-  /// The anchor of each heading, formed as on GitHub: `## Lose one!` is `lose-one`.
   fileprivate var headingAnchors: [String] {
     let lines = prose.map { source.lines[$0 - 1].text }
     let codeLines = CodeFence.indicesOfCodeBlocks(in: lines)
-    return lines.indices.filter { !codeLines.contains($0) && lines[$0].hasPrefix("#") }.map { index in
-      let title = lines[index].drop { $0 == "#" }.trimmed().lowercased()
-      return title.filter { $0.isLetter || $0.isNumber || " -_".contains($0) }.replacing(" ", with: "-")
-    }
+    return lines.indices.filter { !codeLines.contains($0) && lines[$0].hasPrefix("#") }.map { LinkTarget.anchor(ofHeading: lines[$0]) }
   }
 }

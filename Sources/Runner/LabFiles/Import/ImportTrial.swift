@@ -1,0 +1,114 @@
+import ClusterControl
+import SimBase
+
+/// Runs an imported lesson once, to leave out the commands that a lab cannot run and to find where it must wait.
+struct ImportTrial {
+  private(set) var lesson: ImportedLesson
+  /// The commands that stay in the lesson although they fail, each with its error.
+  private(set) var failures: [(command: ImportedCommand, error: String)] = []
+  private let runner: LabRunner
+  /// The block of the last command that ran, unless a check has run since.
+  private var previousIndex: Int?
+  /// The nodes whose next commands the text means to be typed inside a container.
+  private var nodesInContainer: Set<Int> = []
+
+  init(_ lesson: ImportedLesson, on runner: LabRunner) {
+    self.lesson = lesson
+    self.runner = runner
+  }
+
+  mutating func run() {
+    let blocks = lesson.blocks
+    for isSetup in [true, false] {
+      for case (let index, .command(var command)) in blocks.enumerated()
+      where !command.isLeftOut && (command.role == .setup) == isSetup {
+        if let reason = reasonToLeaveOut(command) {
+          lesson.leaveOut(&command, because: reason)
+        } else if case .check = command.role {
+          previousIndex = nil
+        } else {
+          previousIndex = index
+          command.isFollowedByWait = command.isFollowedByWait || Self.returnsBeforeTasksRun(command.script)
+          if command.isFollowedByWait { advanceClock() }
+        }
+        lesson.blocks[index] = .command(command)
+      }
+    }
+    runner.close()
+  }
+
+  /// Runs a command, unless it is plain that it makes no sense at a node's prompt. Returns nil if the command can stay.
+  private mutating func reasonToLeaveOut(_ command: ImportedCommand) -> String? {
+    if case .check = command.role { return reasonToLeaveOut(check: command) }
+    let words = command.script.split(whereSeparator: \.isWhitespace)
+    if words.first == "exit" || words.first?.hasPrefix("docker") == true { nodesInContainer.remove(command.node) }
+    if words.first == "exit" || words == ["clear"] { return "it only controls the terminal" }
+    if nodesInContainer.contains(command.node) { return "it is meant to be typed inside the container" }
+    let result = runRetryingAfterWait(command)
+    if let program = Self.missingProgram(in: result) { return "a lab's commands cannot use \(program)" }
+    guard let status = result.status else {
+      let opensShell = words.contains { ["-it", "-ti", "-i", "--interactive"].contains(String($0)) }
+      if opensShell { nodesInContainer.insert(command.node) }
+      return opensShell ? "it is interactive, so students must type it" : "it does not end by itself"
+    }
+    if status == 0 { return nil }
+    if command.role == .setup { return "it fails with: \(Self.errorLine(of: result))" }
+    failures.append((command, Self.errorLine(of: result)))
+    return nil
+  }
+
+  private mutating func reasonToLeaveOut(check: ImportedCommand) -> String? {
+    var isSolved = false
+    if let previousIndex, case .command(let previous) = lesson.blocks[previousIndex] { isSolved = previous.role != .setup }
+    if runRetryingAfterWait(check).status == 0 { return nil }
+    // The check discards its script's output, which names what is missing.
+    let script = check.script.split(separator: " ").prefix(2).joined(separator: " ")
+    if let program = Self.missingProgram(in: run(script, at: machine(of: check))) { return "its script needs \(program)" }
+    failures.append((check, isSolved ? "the commands before it do not satisfy it" : "it has no solution yet"))
+    return nil
+  }
+
+  /// Runs a command. If it succeeds only after some time, the command before it gets a wait.
+  private mutating func runRetryingAfterWait(_ command: ImportedCommand) -> LabCommandResult {
+    let result = run(command.script, at: machine(of: command))
+    guard let status = result.status, status != 0, Self.missingProgram(in: result) == nil, let previousIndex,
+      case .command(var previous) = lesson.blocks[previousIndex], !previous.isFollowedByWait
+    else { return result }
+    advanceClock()
+    let retry = run(command.script, at: machine(of: command))
+    guard retry.status == 0 else { return result }
+    previous.isFollowedByWait = true
+    lesson.blocks[previousIndex] = .command(previous)
+    return retry
+  }
+
+  private func advanceClock() { _ = run(ImportedCommand.waitScript, at: .laptop) }
+
+  private func machine(of command: ImportedCommand) -> CommandLocation {
+    command.isOnLaptop ? .laptop : .node(lesson.nodeName(command.node))
+  }
+
+  private func run(_ script: String, at machine: CommandLocation) -> LabCommandResult {
+    runner.runCommand(
+      LabCommand(
+        line: 0, machine: machine, script: script, expected: [], expectedLines: 0..<0,
+        isUnordered: false, isRequired: false))
+  }
+
+  private static func returnsBeforeTasksRun(_ script: String) -> Bool {
+    let isDetached = script.split(separator: " ").contains { ["-d", "--detach", "--detach=true"].contains(String($0)) }
+    return script.hasPrefix("docker stack deploy ") || (script.hasPrefix("docker service ") && isDetached)
+  }
+
+  /// Returns the program in the shell's `sh: git: not found`.
+  private static func missingProgram(in result: LabCommandResult) -> String? {
+    let line = result.actual.first { $0.hasSuffix(": not found") && $0.includes("sh: ") }
+    return line?.split(separator: ":").dropLast().last?.trimmed()
+  }
+
+  private static func errorLine(of result: LabCommandResult) -> String {
+    let lines = result.actual.filter { !$0.trimmed().isEmpty }
+    let line = lines.first { $0.lowercased().includes("error") } ?? lines.first ?? ""
+    return line.prefix(160).trimmed()
+  }
+}

@@ -1,0 +1,71 @@
+import ClusterControl
+import OSSupport
+import SimBase
+
+extension ImportedLesson {
+  package typealias BackendFactory = (LabDocument, _ seed: UInt64) throws -> any ClusterBackend
+
+  private static let maximumCommandCount = 1_000
+  /// A command that is left out may have had effects in its trial, so trials repeat until nothing changes.
+  private static let maximumTrialCount = 4
+
+  /// Runs the lesson on simulated clusters, and returns its lab file with the output of each command. Returns nil if
+  /// no command is left to run.
+  package mutating func recordLabFile(named file: String, makeBackend: BackendFactory) throws -> String? {
+    guard commands.count <= Self.maximumCommandCount else {
+      throw LabError.refused("the lesson has more than \(Self.maximumCommandCount) commands. Import it in parts.")
+    }
+    func makeRunner(_ document: LabDocument) throws -> LabRunner {
+      LabRunner(document, file: file, on: try makeBackend(document, Self.seed))
+    }
+    try runTrials(makeRunner: makeRunner)
+    let draft = try LabDocument(labFileText)
+    if draft.commands.isEmpty { return nil }
+    let report = try makeRunner(draft).runToEnd()
+    try report.requireSuccessfulSetup()
+    var text = try draft.sourceReplacingExpectedOutput(with: report.steps)
+    if !draft.checks.isEmpty { text = try testExercises(of: LabDocument(text), file: file, makeBackend: makeBackend) }
+    if notices.isEmpty { return text.text }
+    let note = CodeFence.enclose(["Not carried over as it was:"] + notices.map { "- " + $0 }, info: "note")
+    return text.text + "\n" + note + "\n"
+  }
+
+  private mutating func runTrials(makeRunner: (LabDocument) throws -> LabRunner) throws {
+    var failures: [(command: ImportedCommand, error: String)] = []
+    for _ in 1...Self.maximumTrialCount {
+      var trial = ImportTrial(self, on: try makeRunner(LabDocument(frontMatter)))
+      trial.run()
+      let isSettled = trial.lesson.blocks == blocks
+      self = trial.lesson
+      failures = trial.failures
+      showExercisesWithoutChecks()
+      if isSettled { break }
+    }
+    for (command, error) in failures { addNotice("\(command.summary) fails in a lab: \(error)", at: command.origin) }
+  }
+
+  /// Turns the solutions and hints of checks that were left out into ordinary commands and text.
+  private mutating func showExercisesWithoutChecks() {
+    let roles = commands.filter { !$0.isLeftOut }.map(\.role)
+    blocks = blocks.map { block in
+      switch block {
+      case .hint(let text, let exercise) where !roles.contains(.check(exercise: exercise)): return .markdown(text)
+      case .command(var command):
+        if case .solution(let exercise) = command.role, !roles.contains(.check(exercise: exercise)) { command.role = .visible }
+        return .command(command)
+      case .hint, .markdown: return block
+      }
+    }
+  }
+
+  /// Runs `lab test`, which unlike `lab run` solves the exercises. Output that depends on that becomes a wildcard.
+  private mutating func testExercises(of document: LabDocument, file: String, makeBackend: BackendFactory) throws
+    -> DecodedTextFile
+  {
+    let result = try LabTestResult.testLab(document, file: file, seeds: [Self.seed]) { try makeBackend(document, $0) }
+    if !result.problems.isEmpty { addNotice("some checks need work, which `lab test` describes", at: file) }
+    var differing = result.transcript.failures
+    for index in differing.indices { differing[index].actual = ["..."] }
+    return try document.sourceReplacingExpectedOutput(with: differing)
+  }
+}

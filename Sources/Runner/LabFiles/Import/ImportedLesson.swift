@@ -1,0 +1,125 @@
+import OSSupport
+import SimBase
+
+/// A lesson from Play with Docker, Killercoda or Katacoda on its way to a lab file.
+///
+/// A reader (`PostReader`, `ScenarioReader`) fills it, `ImportTrial` finds out which of its commands work in a lab, and
+/// `labFileText` writes it.
+package struct ImportedLesson {
+  enum Block: Equatable {
+    case markdown(String)
+    case hint(String, exercise: String)
+    case command(ImportedCommand)
+  }
+
+  static let maximumNodeCount = 9
+  static let seed: UInt64 = 7
+
+  var title = ""
+  /// A node's name without its number.
+  var nodeNamePrefix = "node"
+  var nodeCount = 1
+  var blocks: [Block] = []
+  /// The folder, relative to the lab file, in which the text expects its pictures.
+  let pictureFolder: String
+  /// The contents of each picture, by its path relative to the lab file.
+  package private(set) var pictures = SortedMap<String, [UInt8]>()
+  /// One line for each thing that was left out or changed, or that fails in a lab.
+  package private(set) var notices: [String] = []
+  private var distinctNotices: Set<String> = []
+
+  init(pictureFolder: String) { self.pictureFolder = pictureFolder }
+
+  /// Reads a Markdown file, a scenario's folder, or its `index.json`.
+  package static func read(_ path: String, pictureFolder: String) throws(LabError) -> ImportedLesson {
+    var lesson = ImportedLesson(pictureFolder: pictureFolder)
+    if Files.isFolder(path) || path.lowercased().hasSuffix(".json") {
+      try ScenarioReader(path: path).read(into: &lesson)
+    } else {
+      try PostReader(path: path).read(into: &lesson)
+    }
+    lesson.addMissingJoins()
+    return lesson
+  }
+
+  /// Returns whether a text has the marks of a format that `lab import` reads.
+  package static func recognizes(_ text: DecodedTextFile) -> Bool {
+    let lines = text.lines.map { $0.text.trimmed() }
+    if lines.first?.hasPrefix("{") == true { return text.text.includes("\"details\"") }
+    if lines.first == "---", lines.contains(where: { $0.hasPrefix("layout:") }) { return true }
+    let kinds = lines.compactMap { CodeFence($0)?.kind }
+    let hasOnlyShellBlocks = kinds.contains(where: ShellSnippet.languages.contains) && !kinds.contains("console")
+    return hasOnlyShellBlocks || lines.contains(where: CodeAction.isMarked)
+  }
+
+  var commands: [ImportedCommand] { blocks.compactMap { if case .command(let command) = $0 { command } else { nil } } }
+
+  func nodeName(_ number: Int) -> String { nodeNamePrefix + String(number) }
+
+  mutating func addNotice(_ message: String, at origin: String) {
+    let notice = "\(origin): \(message)".replacing("\n", with: " ").printable
+    if distinctNotices.insert(notice).inserted { notices.append(notice) }
+  }
+
+  mutating func addNotice(unusedSettings keys: [String], at origin: String) {
+    if !keys.isEmpty { addNotice("these settings are left out: " + keys.joined(separator: ", "), at: origin) }
+  }
+
+  /// Keeps a picture, and returns the target under which the text finds it.
+  mutating func addPicture(_ picture: LabPicture) -> String {
+    let path = pictureFolder + "/" + picture.path
+    pictures[path] = picture.bytes
+    return PercentEncoding.encode(path.utf8, allowing: "/")
+  }
+
+  mutating func addCommand(_ script: String, node: Int, role: ImportedCommand.Role, origin: String, isOnLaptop: Bool = false) {
+    var command = ImportedCommand(script: script, node: node, role: role, origin: origin, isOnLaptop: isOnLaptop)
+    if (1...Self.maximumNodeCount).contains(node) {
+      nodeCount = max(nodeCount, node)
+    } else {
+      leaveOut(&command, because: "an imported lesson has only the nodes 1 to \(Self.maximumNodeCount)")
+    }
+    if !ShellSnippet.isComplete(script) {
+      leaveOut(&command, because: "it has a placeholder, is unfinished, or exceeds \(ShellSnippet.maximumLineCount) lines")
+    }
+    blocks.append(.command(command))
+  }
+
+  mutating func leaveOut(_ command: inout ImportedCommand, because reason: String) {
+    command.isLeftOut = true
+    addNotice("\(command.summary) is not run: \(reason)", at: command.origin)
+  }
+}
+
+/// A command of an imported lesson.
+struct ImportedCommand: Equatable {
+  /// The kind of block in which the command stands.
+  enum Role: Equatable {
+    case setup
+    case visible
+    case solution(exercise: String)
+    case check(exercise: String)
+  }
+
+  var script: String
+  /// The 1-based number of its node.
+  var node: Int
+  var role: Role
+  /// Where the command comes from, such as `step1.md:12`.
+  var origin: String
+  /// Whether the command reaches its node from the laptop's prompt.
+  var isOnLaptop = false
+  /// Whether a lab cannot run the command. If students were to see it, it stays as text.
+  var isLeftOut = false
+  /// Whether the clock advances after the command, in place of the time that a student takes to read on.
+  var isFollowedByWait = false
+
+  static let waitScript = "swarmlab clock advance 30s"
+
+  /// The beginning of the command, for a notice.
+  var summary: String {
+    if case .check(let exercise) = role { return "the check \(exercise)" }
+    let beginning = script.prefix { $0 != "\n" }.prefix(80)
+    return "`\(beginning)\(beginning.endIndex < script.endIndex ? "…" : "")`"
+  }
+}

@@ -1,0 +1,60 @@
+import OSSupport
+import SimBase
+
+/// Reads a single Markdown file: a Play with Docker post, one step of a scenario, or a tutorial with shell blocks.
+struct PostReader {
+  private let folder: ConfinedFolder
+  /// The file's path inside `folder`.
+  private let relativePath: String
+  private let lines: [String]
+
+  init(path: String) throws(LabError) {
+    let file = ConfinedFolder.realPath(path) ?? path
+    let parent = Files.parentFolder(of: file)
+    let name = String(file.split(separator: "/").last ?? "")
+    // A Jekyll site keeps its pictures beside the folder of its posts.
+    let isInSite = parent.hasSuffix("/_posts")
+    folder = ConfinedFolder(path: isInSite ? Files.parentFolder(of: parent) : parent)
+    relativePath = isInSite ? "_posts/" + name : name
+    do { lines = try folder.readText(relativePath).lines.map { Self.removingLiquidTags(from: $0.text) } } catch {
+      throw .refused("cannot import \(path): \(error). Name a Markdown file, or a scenario's folder.")
+    }
+  }
+
+  func read(into lesson: inout ImportedLesson) {
+    var body = lines[...]
+    if lines.first?.trimmed() == "---", let end = lines.dropFirst().firstIndex(where: { $0.trimmed() == "---" }) {
+      readFrontMatter(lines[1..<end], into: &lesson)
+      body = lines[(end + 1)...]
+    }
+    if lesson.title.isEmpty {
+      let heading = body.prefix { !$0.hasPrefix("```") }.first { $0.hasPrefix("# ") }
+      lesson.title = heading?.dropFirst(2).trimmed() ?? relativePath
+    }
+    if body.contains(where: { $0.includes("`{{exec") }) { lesson.nodeNamePrefix = ScenarioReader.nodeNamePrefix }
+    PageConverter.convert(PageConverter.Page(path: relativePath, folder: folder, lines: body), into: &lesson)
+  }
+
+  private func readFrontMatter(_ lines: ArraySlice<String>, into lesson: inout ImportedLesson) {
+    var unusedKeys: [String] = []
+    for line in lines where line.first?.isLetter == true {
+      let key = String(line.prefix { $0 != ":" })
+      let value = LabParser.removingQuotes(line.dropFirst(key.count + 1).trimmed())
+      switch (key, Int(value)) {
+      case ("layout", _): break
+      case ("title", _): lesson.title = value
+      case ("author", _) where !value.isEmpty: lesson.blocks.append(.markdown("By \(value)"))
+      case ("terms", let count?) where (1...ImportedLesson.maximumNodeCount).contains(count): lesson.nodeCount = count
+      default: unusedKeys.append(key)
+      }
+    }
+    lesson.addNotice(unusedSettings: unusedKeys, at: relativePath)
+  }
+
+  /// Removes the tags with which a post protects Docker's `{{…}}` templates from Jekyll, and the site's address.
+  private static func removingLiquidTags(from line: String) -> String {
+    guard line.includes("{%") || line.includes("{{") else { return line }
+    let plain = line.replacing(/\{%-? *(?:end)?raw *-?%\}|\{\{ *site\.(?:base)?url *\}\}/, with: "")
+    return plain.replacing(/\{\{ *"(\{\{[^"]*)" *\}\}/) { $0.1 }
+  }
+}
