@@ -58,7 +58,9 @@ import Testing
 
   private func test(_ text: String) throws -> LabTestResult {
     let document = try LabDocument(text)
-    return try LabTestResult.testLab(document, file: "a.lab.md", seeds: [1]) { try InProcessBackend(document, seed: $0) }
+    return try LabTestResult.testLab(document, file: "a.lab.md", seeds: [1]) {
+      try InProcessBackend(document, seed: $0)
+    }
   }
 
   @Test("questions and hints are parsed, and are not prose", arguments: ["\n", "\r\n"])
@@ -79,7 +81,8 @@ import Testing
       ("quiz\nWhy?\n- [x] a\nHow?\n- [ ] b", "keep the options together"),
       ("predict a\nWhy?\n```\n```predict a\nHow?", "two questions named a"),
       ("hint\nLook.", "name of its check"), ("hint a\nLook.", "no check named a"),
-      ("setup\ndocker ps\n$ true", "begins with a prompt"), ("console\n$ true\n```\n```setup\n$ true", "must come before"),
+      ("setup\ndocker ps\n$ true", "begins with a prompt"),
+      ("console\n$ true\n```\n```setup\n$ true", "must come before"),
     ])
   func refusal(block: String, reason: String) {
     let error = #expect(throws: LabFileError.self) { try LabDocument("```\(block)\n```\n") }
@@ -100,19 +103,22 @@ import Testing
     #expect(throws: LabError.self) { try LabPlayback { try makeRunner(text) } }
   }
 
-  @Test("play hides the set-up, answers a prediction after its block, and gives hints on request") func playing() throws {
+  @Test("play hides the set-up, answers a prediction after its block, and gives hints on request") func playing() throws
+  {
     var input: ArraySlice<String> = ["", "", "hint", "hint", "quit"]
     var shown: [String] = []
     let playback = try LabPlayback { try makeRunner(Self.lesson) }
     var player = LineModeLabPlayer(playback, show: { shown.append($0) }, listen: { input.popFirst() })
     try player.play()
     let question = ["**Predict:** What is A?", "1. Empty", "2. One, of course"]
-    #expect(shown.starts(with: question + ["laptop$ echo $A", "1", "laptop$ true", "**Answer:**", "2. One, of course"]))
+    #expect(
+      shown.starts(with: question + ["laptop$ echo $A", "1", "laptop$ true", "**Answer:**", "2. One, of course"]))
     #expect(shown.contains("Both are."))
     #expect(shown.suffix(2) == ["Hint 1 of 1: Assign it.", "There are no more hints."])
   }
 
-  @Test("only a guided lesson accepts a check without a solution, which must pass where it stands") func guided() throws {
+  @Test("only a guided lesson accepts a check without a solution, which must pass where it stands") func guided() throws
+  {
     let body = "```console\n$ A=1\n```\n```check one\n$ echo $A\n1\nelse: Set A.\n```\n"
     let guided = "---\nexercises: guided\n---\n" + body
     #expect(try test(guided).isPassed)
@@ -120,7 +126,8 @@ import Testing
     #expect(try !test(guided.replacing("A=1", with: "A=2")).isPassed)
   }
 
-  @Test("bless leaves out progress, keeps lines that resemble it, and writes a file that passes") func progress() throws {
+  @Test("bless leaves out progress, keeps lines that resemble it, and writes a file that passes") func progress() throws
+  {
     let scripts = [
       "docker service create --name web --replicas 2 nginx:alpine", "docker service scale web=3",
       "docker service update --image nginx:1.27-alpine web", "docker service rollback web",
@@ -139,7 +146,9 @@ import Testing
 
   @Test("a picture is loaded only if it is one, and lies inside the lesson's folder") func pictures() throws {
     let large = "GIF89a" + String(repeating: "x", count: 2 << 20)
-    let folder = try TemporaryLessonFolder(["a b.GIF": "GIF89a", "../out.gif": "GIF89a", "key.png": "text", "large.gif": large])
+    let folder = try TemporaryLessonFolder([
+      "a b.GIF": "GIF89a", "../out.gif": "GIF89a", "key.png": "text", "large.gif": large,
+    ])
     try folder.link("link.gif", to: "../out.gif")
     #expect(try LabPicture(target: "./a%20b.GIF", inFolder: folder.path).dataURL == "data:image/gif;base64,R0lGODlh")
     let refusals: [String: LessonFileError] = [

@@ -57,12 +57,15 @@ import Testing
       - ( ) One
       - (x) Two
       """.replacing("\n", with: lineEnd)
-    let result = try importLesson("_posts/a.md", in: TemporaryLessonFolder(["_posts/a.md": post, "images/a.gif": "GIF89a"]))
+    let result = try importLesson(
+      "_posts/a.md", in: TemporaryLessonFolder(["_posts/a.md": post, "images/a.gif": "GIF89a"]))
     #expect(result.document.title == "Swarm: a start")
     #expect(result.visible.suffix(2).map(\.expected) == [["node1", "node2"], ["node2"]])
     #expect(result.document.questions.first?.options.map(\.isCorrect) == [false, true])
     #expect(result.document.pictureTargets == ["pictures/images/a.gif"])
-    for notice in ["a.md:11: `git clone", "placeholder", "interactive", "`touch /inside` is not run", "http://node2:80/"] {
+    for notice in [
+      "a.md:11: `git clone", "placeholder", "interactive", "`touch /inside` is not run", "http://node2:80/",
+    ] {
       #expect(result.hasNotice(notice), "\(notice)")
     }
     #expect(ImportedLesson.recognizes(DecodedTextFile(Array(post.utf8))))
@@ -100,8 +103,10 @@ import Testing
     ])
     let result = try importLesson(in: folder)
     #expect(result.document.sections.map(\.title) == ["Join", "Step 2", "Finish"])
-    #expect(result.visible.map(\.expected) == [["20"], ["web"], [], ["This node joined a swarm as a worker."], ["..."]])
-    #expect(result.document.checks.map { result.document.solution(of: $0)?.commands.first?.script } == [nil, "touch /made"])
+    #expect(
+      result.visible.map(\.expected) == [["20"], ["web"], [], ["This node joined a swarm as a worker."], ["..."]])
+    #expect(
+      result.document.checks.map { result.document.solution(of: $0)?.commands.first?.script } == [nil, "touch /made"])
     #expect(result.document.hints.map(\.text) == ["**Tip** Use touch."])
     #expect(result.document.questions.map(\.text) == ["Who joined?"])
     #expect(result.hasNotice("back.sh:4: `git pull` is not run"))

@@ -158,7 +158,9 @@ struct LabParser {
   }
 
   /// Returns the text of a YAML scalar, or an empty string if the scalar is null.
-  private func parseScalar(_ text: String) -> String { YAMLScalar(plain: text) == .null ? "" : Self.removingQuotes(text) }
+  private func parseScalar(_ text: String) -> String {
+    YAMLScalar(plain: text) == .null ? "" : Self.removingQuotes(text)
+  }
 
   static func removingQuotes(_ text: String) -> String {
     guard text.count > 1, let quote = text.first, quote == "\"" || quote == "'", text.last == quote else { return text }
@@ -205,7 +207,9 @@ struct LabParser {
   // MARK: Fences
 
   /// The kinds of code block that are more than text.
-  static let blockKinds: [String] = ["console", "file", "note", "check", "solution", "wrong", "setup", "predict", "quiz", "hint"]
+  static let blockKinds: [String] = [
+    "console", "file", "note", "check", "solution", "wrong", "setup", "predict", "quiz", "hint",
+  ]
 
   private mutating func readCodeBlock(_ fence: CodeFence) throws(LabFileError) {
     let first = at

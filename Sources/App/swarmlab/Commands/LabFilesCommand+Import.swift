@@ -22,8 +22,12 @@ extension LabFilesCommand {
     @OptionGroup var images: SimulatedImageOptions
 
     func validate() throws {
-      if source.includes("://") { throw ValidationError("\(source) is a URL. Download the lesson, and name your copy.") }
-      if source.isEmpty || destination.isEmpty || destination == "-" { throw ValidationError("Name a file or a folder.") }
+      if source.includes("://") {
+        throw ValidationError("\(source) is a URL. Download the lesson, and name your copy.")
+      }
+      if source.isEmpty || destination.isEmpty || destination == "-" {
+        throw ValidationError("Name a file or a folder.")
+      }
     }
 
     func run() throws {
@@ -54,7 +58,9 @@ extension LabFilesCommand {
 
     private static func baseName(of path: String) -> String {
       let name = String(path.split(separator: "/").last ?? "lesson")
-      return [".markdown", ".md", ".lab"].reduce(name) { $0.lowercased().hasSuffix($1) ? String($0.dropLast($1.count)) : $0 }
+      return [".markdown", ".md", ".lab"].reduce(name) {
+        $0.lowercased().hasSuffix($1) ? String($0.dropLast($1.count)) : $0
+      }
     }
 
     private func refuseLabFileAsSource() throws {
@@ -76,7 +82,9 @@ extension LabFilesCommand {
     private func record(_ lesson: inout ImportedLesson, as path: String) throws -> String? {
       let catalog = try images.loadPersonaCatalog()
       do {
-        return try lesson.recordLabFile(named: path) { try LabFileLoader.makeSimulatedBackend($0, seed: $1, catalog: catalog) }
+        return try lesson.recordLabFile(named: path) {
+          try LabFileLoader.makeSimulatedBackend($0, seed: $1, catalog: catalog)
+        }
       } catch let error as LabFileError {
         throw LabError.refused("\(source) does not give a valid lab file: \(error.message). Check its code blocks.")
       }

@@ -59,11 +59,15 @@ struct ImportTrial {
 
   private mutating func reasonToLeaveOut(check: ImportedCommand) -> String? {
     var isSolved = false
-    if let previousIndex, case .command(let previous) = lesson.blocks[previousIndex] { isSolved = previous.role != .setup }
+    if let previousIndex, case .command(let previous) = lesson.blocks[previousIndex] {
+      isSolved = previous.role != .setup
+    }
     if runRetryingAfterWait(check).status == 0 { return nil }
     // The check discards its script's output, which names what is missing.
     let script = check.script.split(separator: " ").prefix(2).joined(separator: " ")
-    if let program = Self.missingProgram(in: run(script, at: machine(of: check))) { return "its script needs \(program)" }
+    if let program = Self.missingProgram(in: run(script, at: machine(of: check))) {
+      return "its script needs \(program)"
+    }
     failures.append((check, isSolved ? "the commands before it do not satisfy it" : "it has no solution yet"))
     return nil
   }

@@ -5,12 +5,15 @@ extension ImportedLesson {
   /// Replaces the variables for a host's address and for the URL of its ports.
   mutating func replacingHostVariables(in text: String) -> String {
     guard text.includes("[[HOST") || text.includes("{{TRAFFIC_HOST") else { return text }
-    let katacodaURL = /(?:https?:\/\/)?\[\[HOST([1-9]?)_SUBDOMAIN\]\]-(\d+)-\[\[KATACODA_HOST\]\](?:\[\[\w+\]\]|\.?\w|\.(?=\[))*/
+    let katacodaURL =
+      /(?:https?:\/\/)?\[\[HOST([1-9]?)_SUBDOMAIN\]\]-(\d+)-\[\[KATACODA_HOST\]\](?:\[\[\w+\]\]|\.?\w|\.(?=\[))*/
     var result = text
     for url in [katacodaURL, /\{\{TRAFFIC_HOST([1-9])_(\d+)\}\}/] {
       result.replace(url) { "http://\(nodeName(useNode(numbered: $0.1))):\($0.2)" }
     }
-    return result.replacing(/\[\[HOST([1-9]?)_IP\]\]/) { LabNode.defaultAddress(forNodeAt: useNode(numbered: $0.1) - 1) }
+    return result.replacing(/\[\[HOST([1-9]?)_IP\]\]/) {
+      LabNode.defaultAddress(forNodeAt: useNode(numbered: $0.1) - 1)
+    }
   }
 
   private mutating func useNode(numbered digits: Substring) -> Int {
@@ -62,7 +65,9 @@ extension ImportedLesson {
     else { return }
     let workers = (1...nodeCount).filter { $0 != first.node }
     let joins = workers.map {
-      ImportedCommand(script: joinScript(worker: $0, manager: first.node), node: $0, role: first.role, origin: first.origin, isOnLaptop: true)
+      ImportedCommand(
+        script: joinScript(worker: $0, manager: first.node), node: $0, role: first.role, origin: first.origin,
+        isOnLaptop: true)
     }
     blocks.insert(contentsOf: joins.map(Block.command), at: index + 1)
     let names = workers.map(nodeName).joined(separator: ", ")

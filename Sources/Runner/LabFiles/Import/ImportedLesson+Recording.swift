@@ -51,7 +51,9 @@ extension ImportedLesson {
       switch block {
       case .hint(let text, let exercise) where !roles.contains(.check(exercise: exercise)): return .markdown(text)
       case .command(var command):
-        if case .solution(let exercise) = command.role, !roles.contains(.check(exercise: exercise)) { command.role = .visible }
+        if case .solution(let exercise) = command.role, !roles.contains(.check(exercise: exercise)) {
+          command.role = .visible
+        }
         return .command(command)
       case .hint, .markdown: return block
       }

@@ -72,7 +72,9 @@ package struct ImportedLesson {
     return PercentEncoding.encode(path.utf8, allowing: "/")
   }
 
-  mutating func addCommand(_ script: String, node: Int, role: ImportedCommand.Role, origin: String, isOnLaptop: Bool = false) {
+  mutating func addCommand(
+    _ script: String, node: Int, role: ImportedCommand.Role, origin: String, isOnLaptop: Bool = false
+  ) {
     var command = ImportedCommand(script: script, node: node, role: role, origin: origin, isOnLaptop: isOnLaptop)
     if (1...Self.maximumNodeCount).contains(node) {
       nodeCount = max(nodeCount, node)
@@ -80,7 +82,8 @@ package struct ImportedLesson {
       leaveOut(&command, because: "an imported lesson has only the nodes 1 to \(Self.maximumNodeCount)")
     }
     if !ShellSnippet.isComplete(script) {
-      leaveOut(&command, because: "it has a placeholder, is unfinished, or exceeds \(ShellSnippet.maximumLineCount) lines")
+      leaveOut(
+        &command, because: "it has a placeholder, is unfinished, or exceeds \(ShellSnippet.maximumLineCount) lines")
     }
     blocks.append(.command(command))
   }

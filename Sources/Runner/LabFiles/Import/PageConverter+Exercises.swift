@@ -2,7 +2,9 @@ import SimBase
 
 extension PageConverter {
   /// Returns whether a line is Play with Docker's `{:.quiz}` or Katacoda's `>>Question<<`.
-  static func beginsQuiz(_ line: String) -> Bool { line == "{:.quiz}" || (line.hasPrefix(">>") && line.hasSuffix("<<")) }
+  static func beginsQuiz(_ line: String) -> Bool {
+    line == "{:.quiz}" || (line.hasPrefix(">>") && line.hasSuffix("<<"))
+  }
 
   mutating func convertQuiz() {
     let opening = rest.removeFirst().trimmed()
@@ -57,7 +59,9 @@ extension PageConverter {
       addFold(text)
     } else {
       addNotice("a folded section is shown unfolded, because it has commands")
-      lesson.blocks += blocks.map { if case .markdown(let text) = $0 { .markdown(Self.removingFoldTags(from: text)) } else { $0 } }
+      lesson.blocks += blocks.map {
+        if case .markdown(let text) = $0 { .markdown(Self.removingFoldTags(from: text)) } else { $0 }
+      }
     }
   }
 
@@ -74,6 +78,8 @@ extension PageConverter {
 
   private static func removingFoldTags(from text: String) -> String {
     let unfolded = text.replacing(/<\/?details[^<>]*>/, with: "")
-    return unfolded.replacing(/<summary>([^<]*)<\/summary>(?:\s*<br>)?/) { "**\($0.1.filter { $0 != "*" }.trimmed())** " }.trimmed()
+    return unfolded.replacing(/<summary>([^<]*)<\/summary>(?:\s*<br>)?/) {
+      "**\($0.1.filter { $0 != "*" }.trimmed())** "
+    }.trimmed()
   }
 }

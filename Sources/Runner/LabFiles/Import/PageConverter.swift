@@ -54,7 +54,9 @@ struct PageConverter {
     } else if let level = Self.headingLevel(of: rest[start]) {
       let title = rest.removeFirst().dropFirst(level).trimmed()
       let shifted = min(6, max(page.topHeadingLevel, level + headingShift))
-      if title != lesson.title { convertParagraph(String(repeating: "#", count: shifted) + " " + title, firstLine: start + 1) }
+      if title != lesson.title {
+        convertParagraph(String(repeating: "#", count: shifted) + " " + title, firstLine: start + 1)
+      }
     } else if Self.beginsQuiz(line) {
       convertQuiz()
     } else if line.hasPrefix("<pre") {
@@ -128,7 +130,8 @@ struct PageConverter {
     let element = takeText(through: "</pre>")
     let tag = String(element.prefix { $0 != ">" })
     let code = String(element.dropFirst(tag.count + 1).drop { $0 == "\n" })
-    let lines = DecodedTextFile.lines(of: HTMLText.decode(code.replacing("<code>", with: "").replacing("</code>", with: "")))
+    let lines = DecodedTextFile.lines(
+      of: HTMLText.decode(code.replacing("<code>", with: "").replacing("</code>", with: "")))
     let target = HTMLText.attribute("data-target", in: tag) ?? "replace"
     guard let path = HTMLText.attribute("data-filename", in: tag) else {
       guard target == "clipboard", ShellSnippet.looksLikeCommands(lines) else { return addCodeAsText(lines) }
@@ -177,7 +180,9 @@ struct PageConverter {
     var levels: [Int] = []
     var rest = lines
     while !rest.isEmpty {
-      if ForeignCodeBlock(consuming: &rest) == nil, let level = headingLevel(of: rest.removeFirst()) { levels.append(level) }
+      if ForeignCodeBlock(consuming: &rest) == nil, let level = headingLevel(of: rest.removeFirst()) {
+        levels.append(level)
+      }
     }
     return levels.sorted().dropFirst(levels.contains(1) ? 1 : 0).first ?? 1
   }

@@ -33,7 +33,8 @@ extension ScenarioReader {
     let target = settings["target"].string ?? "~"
     let directory = target.hasPrefix("/") ? target : "/root/" + target.drop { $0 == "~" }
     let destination = "/" + "\(directory)/\(path)".split(separator: "/").joined(separator: "/")
-    lesson.addCommand(ShellSnippet.writeCommand(text: text, path: destination), node: node, role: .setup, origin: origin)
+    lesson.addCommand(
+      ShellSnippet.writeCommand(text: text, path: destination), node: node, role: .setup, origin: origin)
     guard let mode = settings["chmod"].string else { return }
     let script = "chmod \(ShellSnippet.quoted(mode)) \(ShellSnippet.quoted(destination))"
     lesson.addCommand(script, node: node, role: .setup, origin: origin)

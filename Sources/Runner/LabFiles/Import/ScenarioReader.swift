@@ -23,7 +23,9 @@ struct ScenarioReader {
     do { text = try folder.readText(indexName).text } catch {
       throw .refused("cannot import \(file): \(error). Name the folder of one scenario, or a Markdown file.")
     }
-    do { index = try JSON.parse(text) } catch { throw .refused("\(file) is not valid JSON: \(error.message).".printable) }
+    do { index = try JSON.parse(text) } catch {
+      throw .refused("\(file) is not valid JSON: \(error.message).".printable)
+    }
     let steps = index["details"]["steps"]
     guard steps.array != nil || (steps.isNull && index["details"]["intro"].fields != nil) else {
       throw .refused("\(file) is not a scenario: it needs a list `details.steps`, or a `details.intro`.")
@@ -92,7 +94,8 @@ struct ScenarioReader {
     }
     let isHidden = lesson.commands.allSatisfy { $0.role == .setup }
     if !isHidden, !commands.isEmpty {
-      lesson.addNotice("students run this script themselves, because only the beginning of a lesson is hidden", at: path)
+      lesson.addNotice(
+        "students run this script themselves, because only the beginning of a lesson is hidden", at: path)
     }
     for (index, script) in commands {
       lesson.addAdaptedCommand(script, node: 1, role: isHidden ? .setup : .visible, origin: "\(path):\(index + 1)")

@@ -60,7 +60,9 @@ enum ShellSnippet {
 
   private static func isStatement(_ line: String) -> Bool { !line.isEmpty && !line.hasPrefix("#") }
 
-  private static func firstStatement(in lines: [String]) -> String? { lines.lazy.map { $0.trimmed() }.first(where: isStatement) }
+  private static func firstStatement(in lines: [String]) -> String? {
+    lines.lazy.map { $0.trimmed() }.first(where: isStatement)
+  }
 
   private static func commandAfterPrompt(_ line: String) -> String? {
     line.hasPrefix("$") && !line.hasPrefix("$ ") || line.hasPrefix(">") ? nil : ShellPromptLine(line)?.command

@@ -68,6 +68,8 @@ extension LabDocument {
   fileprivate var headingAnchors: [String] {
     let lines = prose.map { source.lines[$0 - 1].text }
     let codeLines = CodeFence.indicesOfCodeBlocks(in: lines)
-    return lines.indices.filter { !codeLines.contains($0) && lines[$0].hasPrefix("#") }.map { LinkTarget.anchor(ofHeading: lines[$0]) }
+    return lines.indices.filter { !codeLines.contains($0) && lines[$0].hasPrefix("#") }.map {
+      LinkTarget.anchor(ofHeading: lines[$0])
+    }
   }
 }
