@@ -83,10 +83,14 @@ class Terminal(desk_test.Desk):
         expect(self.lines("PID")).to_have_count(2)
         self.press("q")
         self.prompts("/ #")
+        self.type("top() { echo no such program; }")
+        self.type("top")
+        self.prints("(/ # )?no such program")
+        expect(self.page.locator(".terminal-status")).to_be_hidden()
 
     def test_a_wait_counts_down_and_can_be_skipped(self):
         self.sit_down()
-        self.type("swarmlab clock pause; swarmlab wait 90s; sleep 20; echo awake")
+        self.type("swarmlab clock speed 0.001; swarmlab wait 90s; sleep 20; echo awake")
         self.shows(".terminals [role=timer]", "1:30 left")
         self.advance("10s")
         self.shows(".terminals [role=timer]", "1:20 left")

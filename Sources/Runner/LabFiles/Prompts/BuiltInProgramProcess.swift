@@ -266,7 +266,13 @@ extension BuiltInProgramProcess: CLIHost {
     } else {
       copyStandardInput(to: stream)
     }
-    while !isInterrupted, let more = stream.read() { write(more, to: .output) }
+    while !isInterrupted, let more = stream.read() {
+      // A shell's prompt means that `top` has ended, or that the image has none.
+      if console.isShowingTop, ["# ", "$ "].contains(String(decoding: more.suffix(2), as: UTF8.self)) {
+        console.isShowingTop = false
+      }
+      write(more, to: .output)
+    }
     if console.attachedStream === stream {
       console.attachedStream = nil
       console.isShowingTop = false

@@ -11,8 +11,10 @@ package struct ShellHistory {
   package private(set) var commands: [String] = []
   /// The number that `history` shows for the first of `commands`.
   private var firstNumber: Int = 1
+  private var byteCount: Int = 0
 
   private static let commandLimit: Int = 500
+  private static let totalSizeLimit: Int = 128 << 10
   /// The size of the longest command that is kept or that references may produce, in bytes.
   private static let sizeLimit: Int = 16 << 10
 
@@ -24,8 +26,9 @@ package struct ShellHistory {
   package mutating func append(_ command: String) {
     if command.allSatisfy(\.isWhitespace) || command == commands.last || command.utf8.count > Self.sizeLimit { return }
     commands.append(command)
-    if commands.count > Self.commandLimit {
-      commands.removeFirst()
+    byteCount += command.utf8.count
+    while commands.count > Self.commandLimit || byteCount > Self.totalSizeLimit {
+      byteCount -= commands.removeFirst().utf8.count
       firstNumber += 1
     }
   }

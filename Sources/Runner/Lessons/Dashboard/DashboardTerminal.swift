@@ -60,7 +60,6 @@ final class DashboardTerminal {
     countdown = WaitCountdown(of: promptSession, on: session.backend)
     promptSession.console.size = (120, 24)
     promptSession.console.show = { [unowned self] in appendOutput($0) }
-    scheduler.startTask { [self] in countdown.run { hasUpdate = true } }
   }
 
   var scheduler: CooperativeScheduler { session.backend.scheduler }
@@ -260,7 +259,10 @@ final class DashboardTerminal {
     if !script.isEmpty {
       session.updateStudentResults { $0.lastCommand = String(script.unicodeScalars.prefix(200)).printable }
     }
+    var isFinished = false
+    scheduler.startTask { [self] in countdown.run(until: { isFinished }, onChange: { hasUpdate = true }) }
     let result = work()
+    isFinished = true
     session.recordCommand(
       script, machine: promptSession.machine, output: result.output, exitStatus: result.status,
       isExpected: result.lessonCommand?.acceptsExit(with: result.status) ?? false)

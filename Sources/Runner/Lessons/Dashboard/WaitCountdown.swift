@@ -24,10 +24,9 @@ final class WaitCountdown {
 
   private var waitEnd: Instant? { promptSession.isBusy ? promptSession.shell?.waitEnd : nil }
 
-  /// Counts down each long wait, and never returns. Between waits it does not read the clock.
-  func run(onChange: () -> Void) {
-    while backend.scheduler.wait(for: { self.waitEnd != nil }) {
-      guard let end = waitEnd else { continue }
+  /// Counts down each long wait until the command has ended. Between waits it does not read the clock.
+  func run(until isFinished: @escaping () -> Bool, onChange: () -> Void) {
+    while backend.scheduler.wait(for: { isFinished() || self.waitEnd != nil }), !isFinished(), let end = waitEnd {
       // Each input to a shell moves its deadlines by a nanosecond.
       let hasEnded = { self.waitEnd.map { abs(($0 - end).milliseconds) > 100 } ?? true }
       if end - backend.now < Self.shortestWait {
