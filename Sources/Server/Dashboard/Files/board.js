@@ -125,7 +125,7 @@ export class Board {
     const picture = this.#picture;
     const [tone, summary] = picture.standing;
     patch(byId('standing'),
-      el('span', { class: ['status', tone] }, summary), ' ',
+      el('span', { class: ['status', tone] }, this.#belief ? t('In fact: {summary}', { summary }) : summary), ' ',
       this.isPast && this.liveControls && tag('warn', t('viewing the past')));
     patch(byId('rewind'), this.liveControls?.onRewind());
     patch(byId('faults'), this.controls?.onStage(picture));

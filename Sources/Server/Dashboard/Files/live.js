@@ -45,10 +45,12 @@ class Dashboard {
   }
 
   #drawHeaderButtons() {
+    const button = (iconName, label, onclick) =>
+      el('button', { class: 'quiet', title: label, 'aria-label': label, onclick }, icon(iconName), el('span', {}, label));
     patch(byId('extras'),
-      el('button', { class: 'quiet', onclick: () => this.lessons.open() }, icon('lessons'), t('Lessons')),
-      el('button', { class: 'quiet', onclick: () => this.#toggleDesk() }, icon('terminal'), t('Terminals')),
-      el('button', { class: 'quiet', onclick: () => this.presenter.open() }, icon('present'), t('Present')));
+      button('lessons', t('Lessons'), () => this.lessons.open()),
+      button('terminal', t('Terminals'), () => this.#toggleDesk()),
+      button('present', t('Present'), () => this.presenter.open()));
   }
 
   #connect() {

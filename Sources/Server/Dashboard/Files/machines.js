@@ -133,7 +133,7 @@ function believedNodeCard(board, belief, truth, machine) {
 function nodeCardView(board, picture, machine, { classes, tags, controls, note }) {
   const { id, member } = machine;
   const isTile = !machine.isManager && picture.machines.length > nodeCardLimit;
-  const heading = el('div', { class: 'bar machine-heading' },
+  const heading = el('div', { class: 'machine-heading' },
     !isTile && icon(machine.isManager ? 'manager' : 'worker'),
     el('h3', {}, el('button', { class: 'plain', onclick: () => board.choose(id) }, id)), tags,
     member && member.status !== 'ready' && tag(member.status === 'down' ? 'bad' : 'muted', t(member.status)),

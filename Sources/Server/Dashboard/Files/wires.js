@@ -32,7 +32,7 @@ export function drawWires(picture, requests, at) {
     const [x1, y1] = from === '' ? [source.x + source.width / 2 - frame.x, middle] : endpoint(source, target, towardsTarget);
     const [x2, y2] = endpoint(target, source, -towardsTarget);
     // The last few pixels are straight, so that the arrowhead lies on the line.
-    const stem = Math.sign(middle - y2) * Math.min(9, Math.abs(middle - y2));
+    const stem = Math.sign(middle - y2) * (classes.includes('flow') ? Math.min(9, Math.abs(middle - y2) / 2) : 0);
     const d = `M${x1} ${y1}${isDense ? '' : `C${x1} ${middle} ${x2} ${middle} ${x2} ${y2 + stem}`}L${x2} ${y2}`;
     return el('path', { 'data-key': `${from} ${to} ${classes}`, class: classes, d });
   }
