@@ -38,8 +38,8 @@ class Desk(Stage):
 
     def finish(self, block):
         block.get_by_role("button").first.click()
-        expect(block.locator(".desk-state").first).not_to_have_text("Running…")
-        return block.locator(".desk-state").first.inner_text()
+        expect(block.locator(".lesson-state").first).not_to_have_text("Running…")
+        return block.locator(".lesson-state").first.inner_text()
 
 
 class Terminals(Desk):

@@ -23,12 +23,6 @@ static const EmbeddedFile dashboard[] = {
 {"controls.js", (Text){
 #embed "../../Server/Dashboard/Files/controls.js"
 , 0}},
-{"desk-book.js", (Text){
-#embed "../../Server/Dashboard/Files/desk-book.js"
-, 0}},
-{"desk-markdown.js", (Text){
-#embed "../../Server/Dashboard/Files/desk-markdown.js"
-, 0}},
 {"desk-screen.js", (Text){
 #embed "../../Server/Dashboard/Files/desk-screen.js"
 , 0}},

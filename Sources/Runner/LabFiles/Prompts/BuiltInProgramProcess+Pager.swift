@@ -47,7 +47,7 @@ extension BuiltInProgramProcess {
     while true {
       guard let bytes = readChunk() else { return }
       content.append(bytes)
-      let fitsScreen = content.state == .reading && content.lineCount < console.size?.rows ?? 0
+      let fitsScreen = content.state == .reading && content.lineCount < console.visibleRows
       guard content.options.printsShortText, fitsScreen else { break }
       write(bytes, to: .output)
     }

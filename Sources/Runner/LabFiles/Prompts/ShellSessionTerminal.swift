@@ -17,6 +17,8 @@ package final class ShellSessionTerminal {
   package var editedFile: (place: CommandLocation, path: String)? { didSet { notifyOfChange() } }
   /// Whether the page can show a pager. If not, `less` copies its input.
   package var hasPager: Bool = false
+  /// The number of rows that the page shows, which may be fewer than `size` tells programs.
+  package var visibleRows: Int = 24
   /// The text that `less` or `more` shows. That program keeps running until this property is reset to nil.
   package var pager: PagerContent? { didSet { notifyOfChange() } }
   /// Whether `top` is running, so that the key q ends it.

@@ -56,6 +56,7 @@ extension DashboardTerminal {
   }
 
   private func resize(columns: Int64, rows: Int64) {
+    promptSession.console.visibleRows = Int(clamping: rows)
     // On a terminal of fewer than 112 columns, docker omits its progress bars.
     promptSession.console.size = (columns: Int(min(max(columns, 112), 500)), rows: Int(min(max(rows, 24), 500)))
   }

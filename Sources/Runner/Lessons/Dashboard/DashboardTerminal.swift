@@ -190,9 +190,12 @@ final class DashboardTerminal {
     let result = runWhileMarkedBusy(script: script, isScripted: true) {
       runLessonCommand(command, script: script, timeout: command.isEndless ? LabRunner.Options().commandTimeout : nil)
     }
+    // The output of a step such as `swarmlab clock advance` is not worth showing on another tab.
+    let isRoutine = command.isSwarmlabCommand && command.expected.isEmpty && result.status == 0
+    let shownOutput = isRoutine ? [] : result.output.suffix(4_000)
     lessonResults.append([
       "command": .string(script.printable),
-      "output": .string(String(decoding: result.output.suffix(4_000), as: UTF8.self)),
+      "output": .string(String(decoding: shownOutput, as: UTF8.self)),
       "hasFailed": .bool(result.status != 0 && !command.isEndless),
     ])
     return interrupts == 0 || command.isEndless
@@ -200,7 +203,10 @@ final class DashboardTerminal {
 
   private func runLessonCommand(_ command: LabCommand, script: String, timeout: Duration?) -> CommandResult {
     let result = session.runner?.runCommand(command, typedAs: script, timeout: timeout)
-    let output = result?.actual.joined(separator: "\n") ?? ""
+    var lines = result?.actual ?? []
+    // A transcript ends with the exit status, which the terminal does not print.
+    if let status = result?.status, lines.last == "[exit \(status)]" { lines.removeLast() }
+    let output = lines.joined(separator: "\n")
     return CommandResult(output: Array(output.utf8), status: result?.status, lessonCommand: command)
   }
 

@@ -92,6 +92,7 @@ export class DeskScreen {
       const row = rows[index] ?? this.element.appendChild(el('div'));
       if (row.textContent === line) return;
       row.textContent = line;
+      row.classList.toggle('desk-command', /^\[(root|you)@[^\]]+\][#$] /.test(line));
       // The rest of a table's row is indented, so that its rows can be told apart.
       row.classList.toggle('desk-columns', /\S {3}/.test(line));
     });
