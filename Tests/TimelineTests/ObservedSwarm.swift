@@ -18,8 +18,8 @@ struct ObservedSwarm {
   private(set) var frames: [TimelineFrame]
   private var lastRequest: UInt64 = 1_000_000
 
-  init(seed: UInt64 = 1) throws {
-    world = try Simulation.makeSwarm(managers: 3, workers: 2, seed: seed, checker: nil).world
+  init(seed: UInt64 = 1, workers: Int = 2) throws {
+    world = try Simulation.makeSwarm(managers: 3, workers: workers, seed: seed, checker: nil).world
     (twin, chronicler) = (world, TimelineRecorder(world))
     frames = [chronicler.frameWithAllRows(at: world.now)]
   }
@@ -48,6 +48,12 @@ struct ObservedSwarm {
     _ = chronicler.run(&world, until: end, atMost: .max)
     twin.run(until: end)
     frames += chronicler.finishAndTakeFrames(of: world)
+  }
+
+  mutating func startRecordingProtocol() { chronicler.setRecordsProtocol(true, in: world) }
+
+  mutating func takeProtocolSegments(limit: Int = .max) -> [ProtocolSegment] {
+    chronicler.takeProtocolSegments(at: world.now, limit: limit)
   }
 
   mutating func chaos(_ line: String) throws {

@@ -13,6 +13,8 @@ addKorean({
   '{standing}. Tasks keep running, but nothing can change.': '{standing}. 태스크는 계속 실행되지만 아무것도 바꿀 수 없습니다.',
   'No heartbeat comes from a leader. The first timer to run out starts an election.':
     '리더의 하트비트가 오지 않습니다. 타이머가 먼저 끝나는 매니저가 선거를 시작합니다.',
+  'No candidate has a majority. The next timer to run out starts another election.':
+    '과반을 얻은 후보가 없습니다. 다음 타이머가 끝나면 선거를 다시 합니다.',
   '{count} nodes': '노드 {count}대',
   'The leader waits for a heartbeat from {nodes}. No task is replaced until the deadline.':
     '리더가 {nodes}의 하트비트를 기다립니다. 기한이 지나야 태스크를 교체합니다.',
@@ -44,8 +46,8 @@ addKorean({
   '✓ Yes': '✓ 찬성',
   '✕ No': '✕ 반대',
   'Faults for {node}': '{node} 장애 주입',
-  'majority: {count} of {total}': '과반: {total}대 중 {count}대',
-  'minority: {count} of {total}': '소수: {total}대 중 {count}대',
+  'majority: {count} of {total} managers': '과반: 매니저 {total}대 중 {count}대',
+  'minority: {count} of {total} managers': '소수: 매니저 {total}대 중 {count}대',
   'clients': '클라이언트',
   '{count} failed': '실패 {count}건',
   'in the last 5 s': '최근 5초',

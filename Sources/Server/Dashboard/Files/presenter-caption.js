@@ -11,7 +11,8 @@ const overdueHeartbeatShare = 0.4;
 // Whether the leader is counting down to marking this machine Down.
 export function isHeartbeatOverdue(machine, { at, timers, picture }) {
   const timer = timers?.heartbeat.get(machine.id);
-  if (!timer?.deadline) return false;
+  // A leader without a majority has deadlines, but cannot act on them.
+  if (!timer?.deadline || picture.standing[0] !== 'good') return false;
   const isSilent = !machine.up || machine.frozen
     || (machine.id !== timer.manager && picture.isSevered(machine.id, timer.manager, '2377/tcp'));
   return isSilent || at - timer.at > (timer.deadline - timer.at) * overdueHeartbeatShare;
@@ -34,6 +35,9 @@ function captionWithoutLeader({ at, timers, picture }) {
   const [tone, standing] = picture.standing;
   if (tone === 'good') return null;
   if (tone === 'bad') return { kind: 'failure', text: t('{standing}. Tasks keep running, but nothing can change.', { standing }) };
+  if (picture.machines.some(machine => machine.raft?.role === 'candidate')) {
+    return { kind: 'election', text: t('No candidate has a majority. The next timer to run out starts another election.') };
+  }
   const isWaiting = [...timers?.election.values() ?? []].some(timer => timer.deadline && at - timer.at > missedRaftHeartbeatMs);
   if (!isWaiting) return { kind: 'news', text: standing };
   return { kind: 'election', text: t('No heartbeat comes from a leader. The first timer to run out starts an election.') };

@@ -8,8 +8,13 @@ export function demoSteps(controls, picture) {
   const service = services.find(publishedPort);
   const step = (label, isPossible, run) => ({ label, run: Boolean(isPossible) && run });
   const canCreateWeb = leader && !service && !services.some(({ name }) => name === 'web');
+  const createWeb = async () => {
+    // Docker gets no answer from a paused lab.
+    if (controls.paused) await controls.clock('resume');
+    controls.startWebService(picture);
+  };
   return [
-    step(t('Start a service'), canCreateWeb, () => controls.startWebService(picture)),
+    step(t('Start a service'), canCreateWeb, createWeb),
     controls.isSendingRequests ? step(t('Stop requests'), true, () => controls.stopRequests())
       : step(t('Send requests'), service, () => controls.sendRequests(service, publishedPort(service), picture)),
     step(t('Kill the leader'), leader, () => controls.chaos('kill', leader.id)),

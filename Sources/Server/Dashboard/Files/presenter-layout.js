@@ -5,9 +5,11 @@
 
 export const nodeRadius = 62;
 const wallThickness = 50;
+// The room above the rows for the titles of a partition's sides.
+const sideTitleDepth = 36;
 const stageMeasures = {
-  wide: { rowOffset: 108, labelDepth: 104, leastPitch: 156, mostPitch: 380, clientsLength: 170 },
-  tall: { rowOffset: 125, labelDepth: 215, leastPitch: 132, mostPitch: 260, clientsLength: 120 },
+  wide: { leastOffset: 108, labelDepth: 104, leastPitch: 156, mostPitch: 380, clientsLength: 170 },
+  tall: { leastOffset: 125, labelDepth: 215, leastPitch: 132, mostPitch: 260, clientsLength: 120 },
 };
 
 export class StageLayout {
@@ -18,30 +20,37 @@ export class StageLayout {
 
   constructor(picture, hasClients, width, height) {
     this.isTall = height > width * 0.85;
-    const { rowOffset, labelDepth, leastPitch, mostPitch, clientsLength } = stageMeasures[this.isTall ? 'tall' : 'wide'];
+    const { leastOffset, labelDepth, leastPitch, mostPitch, clientsLength } = stageMeasures[this.isTall ? 'tall' : 'wide'];
     const [length, depth] = this.isTall ? [height, width] : [width, height];
     const groups = groupsOfPartition(picture).map(splitIntoRows);
     const columnCounts = groups.map(rows => Math.max(...rows.map(row => row.length)));
     const columnCount = columnCounts.reduce((sum, count) => sum + count, 0) || 1;
     const reserved = (groups.length - 1) * wallThickness + (hasClients ? clientsLength : 0);
 
-    this.halfDepth = rowOffset + nodeRadius + labelDepth;
+    const titleDepth = groups.length > 1 && !this.isTall ? sideTitleDepth : 0;
+    const leastDepth = 2 * (leastOffset + nodeRadius + labelDepth) + titleDepth;
     // Pixels per unit.
-    this.scale = Math.min(depth / (2 * this.halfDepth), length / (columnCount * leastPitch + reserved));
+    this.scale = Math.min(depth / leastDepth, length / (columnCount * leastPitch + reserved));
     this.pitch = Math.min(mostPitch, (length / this.scale - reserved) / columnCount);
-    this.labelWidth = (this.isTall ? depth / this.scale / 2 - rowOffset - nodeRadius - 10 : this.pitch) - 12;
+    // Long rows leave room across. It goes to the gap between them and, in a tall window, to larger text.
+    const spare = (depth / this.scale - leastDepth) / 2;
+    const rowOffset = leastOffset + Math.min(100, this.isTall ? spare / 2 : spare);
+    const labelRoom = labelDepth + (this.isTall ? spare / 2 : 0);
+    this.textScale = Math.min(1.3, labelRoom / labelDepth);
+    this.labelWidth = (this.isTall ? labelRoom - 10 : this.pitch) - 12;
+    this.halfDepth = rowOffset + nodeRadius + labelRoom + titleDepth / 2;
     this.viewBox = [-width / 2, -height / 2, width, height].map(pixels => pixels / this.scale).join(' ');
 
     let start = -(columnCount * this.pitch + reserved) / 2;
-    this.extents = groups.map((rows, index) => {
+    const extents = groups.map((rows, index) => {
       const extent = { from: start, to: start + columnCounts[index] * this.pitch, machines: rows.flat() };
-      this.#placeRow(rows[0], extent, -rowOffset);
-      this.#placeRow(rows[1], extent, rowOffset);
+      this.#placeRow(rows[0], extent, titleDepth / 2 - rowOffset);
+      this.#placeRow(rows[1], extent, titleDepth / 2 + rowOffset);
       start = extent.to + wallThickness;
       return extent;
     });
-    if (groups.length > 1) this.wall = { along: this.extents[0].to + wallThickness / 2, sides: this.extents.slice(0, 2) };
-    if (hasClients) this.positions.set('', { along: this.extents.at(-1).to + clientsLength / 2, across: 0 });
+    if (groups.length > 1) this.wall = { along: extents[0].to + wallThickness / 2, sides: extents.slice(0, 2) };
+    if (hasClients) this.positions.set('', { along: extents.at(-1).to + clientsLength / 2, across: 0 });
   }
 
   toPoint({ along, across }) {
@@ -51,7 +60,10 @@ export class StageLayout {
   // Returns where a node's text goes, relative to its centre: `x`, the `y` of three lines, and the text's `anchor`.
   labelOf(name) {
     const side = Math.sign(this.positions.get(name).across);
-    if (this.isTall) return { x: side * (nodeRadius + 12), nameY: -34, statusY: -5, tasksY: 30, anchor: side > 0 ? 'start' : 'end' };
+    if (this.isTall) {
+      const [nameY, statusY, tasksY] = [-31, -3, 29].map(y => y * this.textScale);
+      return { x: side * (nodeRadius + 12), nameY, statusY, tasksY, anchor: side > 0 ? 'start' : 'end' };
+    }
     const [nameY, statusY, tasksY] = side > 0 ? [82, 109, 142] : [-108, -81, -144];
     return { x: 0, nameY, statusY, tasksY, anchor: 'middle' };
   }
@@ -60,12 +72,12 @@ export class StageLayout {
   curve(from, to) {
     const columnsApart = Math.abs(to.along - from.along) / this.pitch;
     const isWithinRow = from.across * to.across > 0;
-    const bend = isWithinRow ? from.across * Math.max(-1.5, 1.5 - 1.1 * columnsApart) : 0;
+    const bend = isWithinRow ? from.across * Math.max(-1, 0.8 - 0.65 * columnsApart) : 0;
     const start = stepOutOfNode(from, to, bend);
     const end = stepOutOfNode(to, from, bend);
     return share => ({
       along: start.along + (end.along - start.along) * share,
-      across: (1 - share) ** 2 * start.across + 2 * share * (1 - share) * bend * 0.7 + share ** 2 * end.across,
+      across: (1 - share) ** 2 * start.across + 2 * share * (1 - share) * bend + share ** 2 * end.across,
     });
   }
 

@@ -8,6 +8,7 @@ import { nodeRadius } from './presenter-layout.js';
 // All election rings have the same scale, so the shortest arc is the timer that runs out first.
 const longestElectionTimeoutMs = 19_000;
 const heartbeatRingTicks = 24;
+const leastWidthForTerm = 175;
 const taskPillGap = 5;
 const compactPillWidth = 32;
 const nodeSymbols = {
@@ -52,6 +53,8 @@ export function presenterNodeView(machine, point, layout, moment) {
   const remainingMs = ({ deadline }) => isMotionReduced ? secondsUntil(deadline, at) * 1000 : Math.max(0, deadline - at);
   const state = nodeState(machine);
   const [tone, status] = nodeStatus(machine, moment);
+  const { labelWidth, textScale } = layout;
+  const shownStatus = labelWidth < leastWidthForTerm ? status.split(',')[0] : status;
   const { x, nameY, statusY, anchor } = layout.labelOf(machine.id);
   const hasElectionRing = Boolean(election?.deadline);
   const radius = hasElectionRing ? 35 : 46;
@@ -65,8 +68,8 @@ export function presenterNodeView(machine, point, layout, moment) {
   Boolean(heartbeat?.deadline) && heartbeatRing(remainingMs(heartbeat) / (heartbeat.deadline - heartbeat.at),
     radius + 8, isHeartbeatOverdue(machine, moment)),
   nodeCentre(machine, state, election, at),
-  fittedText(machine.id, 29, layout.labelWidth, { class: 'node-name', x, y: nameY, 'text-anchor': anchor }),
-  fittedText(status, 21, layout.labelWidth, { class: ['node-status', tone], x, y: statusY, 'text-anchor': anchor }));
+  fittedText(machine.id, 29 * textScale, labelWidth, { class: 'node-name', x, y: nameY, 'text-anchor': anchor }),
+  fittedText(shownStatus, 21 * textScale, labelWidth, { class: ['node-status', tone], x, y: statusY, 'text-anchor': anchor }));
 }
 
 function nodeState({ up, frozen, raft }) {
@@ -83,8 +86,7 @@ function nodeCentre(machine, state, election, at) {
 // Returns a tone and the most important thing to say about a node.
 function nodeStatus(machine, moment) {
   const { id, up, frozen, raft, member, faults, swarm } = machine;
-  // A leader without a majority has deadlines, but cannot act on them.
-  if (isHeartbeatOverdue(machine, moment) && moment.picture.standing[0] === 'good') {
+  if (isHeartbeatOverdue(machine, moment)) {
     return ['bad', t('Down in {seconds} s', { seconds: secondsUntil(moment.timers.heartbeat.get(id).deadline, moment.at) })];
   }
   if (up && swarm !== 'active') return [null, swarm === 'inactive' ? t('no swarm') : swarm];

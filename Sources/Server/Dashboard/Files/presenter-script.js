@@ -7,7 +7,7 @@ import { t } from './language.js';
 export const usualFlightMs = 0.06;
 const voteWriteMs = 0.025;
 // How long one message takes on the screen in slow motion.
-const slowFlightWallMs = 1400;
+const slowFlightWallMs = 1800;
 // A caption is left out if it would replace a more important one sooner than this.
 const captionReadingMs = 2500;
 const cueRanks = { news: 0, consequence: 1, essential: 2 };
@@ -21,7 +21,7 @@ export class PresenterScript {
   constructor(film, protocol) {
     const isDrawnElection = event => event.keys.some(key => key.startsWith('candidacy/')) && protocol.timersAt(event.at);
     const events = film.happenings.filter(event => event.kind !== 'detail' && !isDrawnElection(event));
-    const cues = [...events.map(cueForEvent), ...this.#addElections(protocol)].sort((a, b) => a.at - b.at);
+    const cues = [...events.map(event => cueForEvent(event, film)), ...this.#addElections(protocol)].sort((a, b) => a.at - b.at);
     this.#slowIntervals.sort((a, b) => a.at - b.at);
     for (const cue of cues) {
       const last = this.cues.at(-1);
@@ -82,9 +82,10 @@ export class PresenterScript {
   }
 }
 
-function cueForEvent(event) {
+function cueForEvent(event, { frames }) {
   const { at, kind, keys, shownAt } = event;
-  const isEssential = kind === 'election' || keys.some(key => key.startsWith('fault/'));
+  const endsFault = kind === 'repair' && 'faults' in frames[countUpTo(frames, shownAt) - 1].rows;
+  const isEssential = kind === 'election' || endsFault || keys.some(key => key.startsWith('fault/'));
   const usualRank = isMark(event) ? cueRanks.consequence : cueRanks.news;
   return {
     at, kind, rank: isEssential ? cueRanks.essential : usualRank, stopAt: shownAt, text: () => eventText(event),

@@ -8,6 +8,7 @@ import { fittedText, layOutTaskPills, presenterNodeView, taskPillView, translate
 import { flightsAt, trafficViews } from './presenter-traffic.js';
 
 const stageMoveWallMs = 1100;
+const leastSideTitleWidth = 240;
 const clientTallyMs = 5000;
 
 export class PresenterStage {
@@ -106,10 +107,13 @@ function presenterWallView(layout, picture) {
   const sides = wall.sides.map(({ from, to, machines }) => {
     const count = machines.filter(machine => machine.raft && !machine.frozen).length;
     const hasMajority = count > total / 2;
-    const text = hasMajority ? t('majority: {count} of {total}', { count, total }) : t('minority: {count} of {total}', { count, total });
-    const place = layout.toPoint(isTall ? { along: from + 14, across: 0 } : { along: (from + to) / 2, across: 0 });
+    const text = hasMajority ? t('majority: {count} of {total} managers', { count, total })
+      : t('minority: {count} of {total} managers', { count, total });
+    const width = isTall ? 320 : to - from;
+    const place = layout.toPoint(isTall ? { along: from + 14, across: 0 } : { along: (from + to) / 2, across: 21 - halfDepth });
     return el('g', { class: ['wall-side', hasMajority ? 'good' : 'bad'] },
-      box(from - 2, to + 2, 1 - halfDepth, halfDepth - 1, { rx: 18 }), fittedText(text, 24, isTall ? 170 : to - from, place));
+      box(from - 2, to + 2, 1 - halfDepth, halfDepth - 1, { rx: 18 }),
+      fittedText(width < leastSideTitleWidth ? text.split(':')[0] : text, 24, width, place));
   });
   const brickCount = 14;
   const brickLength = 2 * halfDepth / brickCount;

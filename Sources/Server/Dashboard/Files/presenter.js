@@ -121,12 +121,26 @@ export class Presenter {
     const slowRate = this.#source.script.slowRateAt(moment.at);
     this.#dialog.classList.toggle('is-slow', slowRate !== null);
     patch(this.#heading,
-      el('p', { class: ['presenter-caption', kind, text.length > 110 && 'is-long'], role: 'status' }, el('span', {}, text)),
+      el('p', { class: ['presenter-caption', kind], role: 'status' },
+        el('span', {}, text.split(/(?<=\. )/).map(sentence => el('span', {}, sentence)))),
       el('div', { class: 'presenter-clock' },
         el('div', { role: 'timer' }, clockText(moment.at, slowRate ? 3 : 1), slowRate && microsecondDigits(moment.at)),
         el('div', { class: 'presenter-mode' }, this.#modeText(slowRate))),
       el('p', { class: 'presenter-note' }, this.#noteView(moment)),
       el('p', { class: 'presenter-services' }, moment.picture.services.slice(0, 3).map(serviceTallyView)));
+    this.#fitCaption(text);
+  }
+
+  // Sets a long caption smaller until it fits its box.
+  #fitCaption(text) {
+    const key = `${innerWidth} ${innerHeight} ${text}`;
+    if (this.#heading.dataset.fitted === key) return;
+    this.#heading.dataset.fitted = key;
+    const box = this.#heading.firstElementChild;
+    for (const size of ['100%', '85%', '66%', '50%']) {
+      this.#heading.style.setProperty('--caption-size', size);
+      if (box.firstElementChild.offsetHeight <= box.clientHeight) break;
+    }
   }
 
   #modeText(slowRate) {
@@ -143,7 +157,7 @@ export class Presenter {
     if (!timers && !isLoading && picture.machines.length <= presenterNodeLimit) {
       return t('Timers and messages were not kept for this part of the history.');
     }
-    return [...byId('command').cloneNode(true).childNodes];
+    return this.#playhead.isFollowing && [...byId('command').cloneNode(true).childNodes];
   }
 
   // The lab as it is now, which commands act on. The playhead may be behind it.
