@@ -9,6 +9,7 @@ from playwright.sync_api import expect
 from stage import Stage
 
 WINDOW_SIZES = [(1280, 720), (1366, 657), (820, 1100), (1920, 1080)]
+PAGE_CLOCK_START = datetime.datetime(2030, 1, 1)
 CAPTION = ".presenter-caption"
 LAID_OUT_PARTS = (
     ".presenter-node :is(.halo, .node-name), .task-pill, .presenter-wall, .presenter-heading, .presenter-footer"
@@ -26,15 +27,14 @@ class PresenterStage(Stage):
 
     def present(self, address=None, **options):
         page = self.open(address, **{"viewport": {"width": 1280, "height": 720}, **options})
+        page.clock.install(time=PAGE_CLOCK_START)
         self.click("Present")
         expect(page.locator(".presenter")).to_have_attribute("aria-busy", "false")
         return page
 
     def freeze_page_clock(self):
         """From now on the page's time passes only with `page.clock`."""
-        start = datetime.datetime(2030, 1, 1)
-        self.page.clock.install(time=start)
-        self.page.clock.pause_at(start + datetime.timedelta(hours=1))
+        self.page.clock.pause_at(PAGE_CLOCK_START + datetime.timedelta(hours=1))
 
     def press(self, key, caption):
         self.page.keyboard.press(key)
@@ -95,7 +95,7 @@ class PresenterTest(PresenterStage):
         self.freeze_page_clock()
         for width, height in WINDOW_SIZES:
             page.set_viewport_size({"width": width, "height": height})
-            page.clock.run_for(300)
+            page.clock.fast_forward(300)
             boxes = self.boxes(LAID_OUT_PARTS)
             self.assertEqual(len(boxes), 2 * 16 + 24 + 3)
             for box in boxes:
@@ -120,8 +120,8 @@ class PresenterTest(PresenterStage):
         self.freeze_page_clock()
         page.keyboard.press("e")
         vote_positions = set()
-        for _ in range(50):
-            page.clock.fast_forward(200)
+        for _ in range(40):
+            page.clock.fast_forward(250)
             vote_positions.update(box["x"] for box in self.boxes(".is-slow .marker[data-kind=vote]"))
         self.assertGreaterEqual(len(vote_positions), 4)
         self.shows(CAPTION, "wins the election")

@@ -1,29 +1,73 @@
 """Takes the pictures of the README: `make screenshots`."""
 
+import io
 import os
+import re
 import unittest
 
 from experiment_test import ExperimentStage
+from PIL import Image
 from playwright.sync_api import expect
+from presenter_test import CAPTION, PresenterStage
 from stage import ROOT, Classroom
 
+FRAME_MS = 100
+LAST_FRAME_MS = 2500
+MOST_FRAMES = 300
 
-class Screenshots(ExperimentStage):
+
+def save_animation(frames, path):
+    """Writes a GIF. All frames share one palette, so that only their differences are stored."""
+    samples = frames[::10]
+    width, height = frames[0].size
+    sheet = Image.new("RGB", (width, height * len(samples)))
+    for index, sample in enumerate(samples):
+        sheet.paste(sample, (0, index * height))
+    palette = sheet.quantize(127, method=Image.Quantize.FASTOCTREE)
+    first, *rest = [frame.quantize(palette=palette, dither=Image.Dither.NONE) for frame in frames]
+    durations = [FRAME_MS] * len(rest) + [LAST_FRAME_MS]
+    first.save(path, save_all=True, append_images=rest, duration=durations, loop=0, optimize=True)
+
+
+class Screenshots(ExperimentStage, PresenterStage):
     def shoot(self, name):
         self.page.screenshot(path=ROOT / f"docs/pictures/{name}.png", animations="disabled")
 
+    def record(self, is_done, speed=1):
+        """Plays the presenter's view until the condition holds for its caption and the frames so far."""
+        frames = []
+        while not is_done(self.page.locator(CAPTION).text_content(), frames):
+            self.assertLess(len(frames), MOST_FRAMES, "the failover did not go as expected")
+            for _ in range(speed):
+                self.page.clock.fast_forward(FRAME_MS)
+            frames.append(Image.open(io.BytesIO(self.page.screenshot())).convert("RGB"))
+        return frames
+
     def test_failover(self):
-        self.up()
+        self.up("--managers", "3", "--workers", "2", "--seed", "7")
         self.serve_web()
-        page = self.open(viewport={"width": 1400, "height": 840})
-        self.click("Send requests to web")
-        self.shows("#services", "answered")
-        self.advance("20s")
-        self.click("Kill manager1")
-        self.shows("#why", "marks manager1 Down")
-        slot = page.locator("#truth .dead .task").get_attribute("data-task")
-        page.locator(f"#truth .running[data-task='{slot}']").click()
-        self.shoot("failover")
+        page = self.present(viewport={"width": 960, "height": 540}, color_scheme="dark")
+        self.run_step("Send requests")
+        self.shows(".presenter-clients", re.compile(r"[45]\d answered"))
+        self.lab.verb("clock", "pause")
+        self.shows(".presenter-mode", "Paused")
+        start = page.locator(".presenter input").evaluate("slider => Math.round(slider.max) - 2000")
+        self.press("3", "is killed")
+        self.advance("90s")
+        self.shows(CAPTION, "Each of its heartbeats")
+        self.freeze_page_clock()
+        page.locator(".presenter input").fill(str(start))
+        page.locator(".presenter").focus()
+
+        # The two long waits are shown faster.
+        frames = self.record(lambda _, frames: len(frames) == 35)
+        frames += self.record(lambda caption, _: "asks for votes" in caption, speed=3)
+        frames += self.record(lambda caption, _: "wins" in caption)
+        frames += self.record(lambda _, frames: len(frames) == 20)
+        frames += self.record(lambda caption, _: "Down" in caption, speed=9)
+        frames += self.record(lambda _, frames: len(frames) == 15)
+        frames += self.record(lambda caption, _: "runs on" in caption, speed=3)
+        save_animation(frames, ROOT / "docs/pictures/failover.gif")
 
     def test_experiment(self):
         faults = ["power-cut leader", "power-cut node-of(s_db.1)", "drain node-of(s_api.1)", "kill-task s_db"]
@@ -63,9 +107,11 @@ class Screenshots(ExperimentStage):
     def test_lesson(self):
         self.up("--lab", str(ROOT / "labs/103-why-is-it-pending.lab.md"))
         page = self.open(viewport={"width": 1400, "height": 900})
-        for block in page.locator(".desk-block").all()[:2]:
-            block.get_by_role("button").click()
-            expect(block).to_contain_text("✓ Done")
+        page.get_by_role("button", name="A wish that no node meets").first.click()
+        page.get_by_label("It accepts it, and runs nothing").check()
+        self.click("Answer")
+        page.get_by_role("button", name="Run on").first.click()
+        expect(page.locator(".lesson-outcome")).to_be_visible()
         page.locator(".tray .task").first.click()
         self.shows("#why", "Why it cannot be scheduled")
         self.shoot("lesson")

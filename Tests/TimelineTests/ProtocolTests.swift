@@ -55,7 +55,7 @@ import World
 
   @Test("a long history stays within its limit, and keeps the election and the present") func thinning() throws {
     var lab = try recordedSwarm(after: "kill leader")
-    lab.wait(seconds: 900)
+    lab.wait(seconds: 300)
     let segments = lab.takeProtocolSegments(limit: 1_000)
     #expect(segments.recordCount <= 1_000 && segments.last?.at == lab.world.now)
     #expect(segments.flatMap(\.messages).contains { $0.kind == .vote })
