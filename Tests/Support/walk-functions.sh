@@ -18,6 +18,12 @@ in_editor() {
   printf '{"do":"write","place":"%s","path":"%s","bytes":"%s"}\n' "$@" | dashboard_session | grep '"version"'
 }
 
+# in_lesson REQUEST: shows walk.lab.md in the dashboard, and sends a request about it.
+in_lesson() {
+  swarmlab dashboard --no-open "${BASH_SOURCE[0]%/*}/walk.lab.md"
+  dashboard_session <<<"$1"
+}
+
 # at_prompt NODE SCRIPT: types a script into the node's terminal in the dashboard, and waits for the next prompt.
 at_prompt() (
   coproc dashboard_session

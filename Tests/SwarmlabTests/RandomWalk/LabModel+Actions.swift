@@ -24,6 +24,7 @@ extension LabModel {
     case .read: read(action)
     case .backUp: backUp(action)
     case .restore: restore(action)
+    case .lessonResponse: respondToLesson(action)
     case .nodeDown: oneCommand(takeNodeDown(action), after: before)
     case .nodeUp: bringNodesUp()
     case .nodeRestart: restartNode(action)
@@ -36,7 +37,7 @@ extension LabModel {
     case .undoRewind: rewind(to: before.beforeLastRewind, " --undo")
     case .fork: copy(state) { "swarmlab fork \($0)" }
     case .forkAtInstant:
-      checkpoint(action).map { point in copy(point.timeline.state) { "swarmlab fork \($0) --at \(point.instant)s" } }
+      checkpoint(action).map { point in copy(point.timeline.state.keepingResponses(of: state)) { "swarmlab fork \($0) --at \(point.instant)s" } }
     case .save: save()
     case .openSaved: savedFile.map { copy($0) { "swarmlab up --name \($0) --from saved.swarmlab" } }
     case .switchLab: switchLab()
@@ -154,6 +155,17 @@ extension LabModel {
     return [inShell(of: "manager1", steps.joined(separator: " && "), variant: action.variant), Self.settle]
   }
 
+  /// Answers a question of `walk.lab.md`, of which only the first answer counts, or reveals one of its two hints.
+  private mutating func respondToLesson(_ action: WalkAction) -> [String] {
+    if action.variant % 3 == 0 {
+      state.facts["response hints"] = state.facts["response hints"] == nil ? "1" : "2"
+      return [#"in_lesson '{"do":"hint","exercise":"walk"}'"#]
+    }
+    let question = "question-\(action.item % 2 + 1)"
+    state.facts["response \(question)"] = state.facts["response \(question)"] ?? action.text
+    return [#"in_lesson '{"do":"answer","question":"\#(question)","text":"\#(action.text)"}'"#]
+  }
+
   // MARK: Nodes
 
   private mutating func takeNodeDown(_ action: WalkAction) -> [String]? {
@@ -218,7 +230,8 @@ extension LabModel {
   }
 
   private mutating func rewind(to target: Timeline?, _ options: String) -> [String]? {
-    guard let target else { return nil }
+    guard var target else { return nil }
+    target.state = target.state.keepingResponses(of: state)
     lab.beforeLastRewind = lab.timeline
     lab.timeline = target
     return ["swarmlab clock rewind" + options]

@@ -22,6 +22,13 @@ struct LabModel {
     var runningNodes: [String] { nodes.filter { facts["node \($0)"] == "up" } }
     var runningManagers: [String] { runningNodes.filter(managers.contains) }
     var hasQuorum: Bool { runningManagers.count > managers.count / 2 }
+
+    /// Returns this state with the answers and hints of a later one, since going back in time does not undo them.
+    func keepingResponses(of later: State) -> State {
+      var state = self
+      for (key, value) in later.facts where key.hasPrefix("response ") { state.facts[key] = value }
+      return state
+    }
   }
 
   /// A state with the earlier ones that a rewind can reach, and their instants as `clock` prints them.

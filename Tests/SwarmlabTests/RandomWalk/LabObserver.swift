@@ -2,6 +2,7 @@ import EngineTransport
 import EngineTypes
 import LabClient
 import LabStore
+import OSSupport
 import Shell
 import SimBase
 
@@ -35,6 +36,15 @@ struct LabObserver {
       facts.merge(try fileFacts(of: name)) { $1 }
     }
     for match in try control.get("/chaos").text.matches(of: /slow \w+/) { facts[String(match.output)] = "" }
+    return try facts.merging(responseFacts()) { $1 }
+  }
+
+  private func responseFacts() throws -> Facts {
+    guard Files.exists(folder.lessonPath) else { return [:] }
+    let responses = try JSON.parse(Files.read(folder.lessonPath))["responses"]
+    var facts = Facts()
+    for answer in responses["answers"].fields ?? [] { facts["response \(answer.key)"] = answer.value["text"].string }
+    facts["response hints"] = responses["hints"]["walk"].int.map(String.init)
     return facts
   }
 

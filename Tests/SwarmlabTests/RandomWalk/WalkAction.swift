@@ -6,7 +6,7 @@ import SimBase
 /// A feature that adds state gets a kind here, its commands in `LabModel+Actions`, and its facts in `LabObserver`.
 struct WalkAction: Equatable {
   enum Kind: CaseIterable {
-    case swarmObject, volume, nodeFile, read, backUp, restore
+    case swarmObject, volume, nodeFile, read, backUp, restore, lessonResponse
     case nodeDown, nodeUp, nodeRestart, slowNode, grow
     case stopAndUp, killServer
     case rewindCommand, rewindToInstant, undoRewind
@@ -17,7 +17,7 @@ struct WalkAction: Equatable {
       switch self {
       case .swarmObject, .killServer: 7
       case .nodeFile, .volume, .read: 5
-      case .nodeRestart, .nodeUp, .rewindCommand: 3
+      case .nodeRestart, .nodeUp, .rewindCommand, .lessonResponse: 3
       case .stopAndUp, .rewindToInstant, .undoRewind, .openSaved, .restore: 2
       default: 1
       }
