@@ -187,6 +187,7 @@ class Lessons(desk_test.Desk):
         self.click("Check open")
         self.shows(".lesson-exercise", "The shop has no task.")
         self.assertEqual(room.teacher("roster")["students"][0]["section"], "Repair it")
+        self.shows(".lesson-notices", "Your lab is still at step 1")
         self.bring_lab("3. Repair it", "Rebuild my lab")
         expect(self.page.get_by_role("button", name="1. Look")).to_have_text("✓")
         self.type("docker service scale -d shop=1; swarmlab clock advance 30s")

@@ -37,7 +37,9 @@ extension LabModel {
     case .undoRewind: rewind(to: before.beforeLastRewind, " --undo")
     case .fork: copy(state) { "swarmlab fork \($0)" }
     case .forkAtInstant:
-      checkpoint(action).map { point in copy(point.timeline.state.keepingResponses(of: state)) { "swarmlab fork \($0) --at \(point.instant)s" } }
+      checkpoint(action).map { point in
+        copy(point.timeline.state.keepingResponses(of: state)) { "swarmlab fork \($0) --at \(point.instant)s" }
+      }
     case .save: save()
     case .openSaved: savedFile.map { copy($0) { "swarmlab up --name \($0) --from saved.swarmlab" } }
     case .switchLab: switchLab()

@@ -12,7 +12,7 @@ import SimBase
 /// changed from outside the page. The pauses also grow with the time that a check takes.
 final class AutomaticChecker {
   private static let shortestPause: Duration = .seconds(1)
-  private static let longestPause: Duration = .seconds(8)
+  private static let maximumBackoff: Int64 = 8
 
   private let session: LiveLabSession
   /// The number of goals that were not met at the last check, by exercise.
@@ -25,15 +25,15 @@ final class AutomaticChecker {
     // Real containers cannot be copied.
     guard session.backend.plan.real == nil else { return }
     let scheduler = session.backend.scheduler
-    var pause = Self.shortestPause
+    var backoff: Int64 = 0
     while true {
       let activity = session.activityCount
       let start = session.backend.elapsed
-      if isSuspended() { pause = Self.shortestPause } else { checkOpenExercises() }
-      let cost = session.backend.elapsed - start
-      scheduler.wait(atMost: max(Self.shortestPause, cost * 4))
-      let wasActive = scheduler.wait(atMost: max(pause, cost * 30)) { self.session.activityCount != activity }
-      pause = wasActive ? Self.shortestPause : min(pause * 2, Self.longestPause)
+      if isSuspended() { backoff = 0 } else { checkOpenExercises() }
+      let pause = max(Self.shortestPause, (session.backend.elapsed - start) * 4)
+      scheduler.wait(atMost: pause)
+      let wasActive = scheduler.wait(atMost: pause * backoff) { self.session.activityCount != activity }
+      backoff = wasActive ? 0 : min(backoff + 1, Self.maximumBackoff)
     }
   }
 

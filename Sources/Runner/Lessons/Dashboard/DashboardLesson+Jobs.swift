@@ -90,7 +90,12 @@ extension DashboardLesson {
         messages += result.failures.map(\.message) + [session.checkObstacle].compactMap { $0 }
       }
       session.updateProgress { $0.checkedItem = session.items.firstIndex(of: item) }
-      session.updateStudentResults { $0.recordCheckResult(result, isAutomatic: false) }
+      session.updateStudentResults { results in
+        // Confirming a pass is no attempt. Otherwise the count would depend on whether an automatic check came first.
+        let earlier = results.exercises.first { $0.lesson == results.lesson && $0.name == check.name }
+        if let earlier, earlier.isPassed, earlier.failure.isEmpty, result.isPassed { return }
+        results.recordCheckResult(result, isAutomatic: false)
+      }
     case .solution, .wrong: break
     }
     return true

@@ -189,10 +189,10 @@ final class DashboardLesson {
         "unmetGoals": state.unmetGoalCounts[check.name].map { .int(Int64($0)) } ?? .null,
       ]
     }
-    let section = session.currentSection.flatMap(lesson.document.sections.firstIndex) ?? 0
     return [
       "is": "progress", "misfit": session.mismatch.map(JSON.string) ?? .null,
-      "done": .integers(session.doneLines.sorted()), "scripts": .array(scripts), "section": .int(Int64(section + 1)),
+      "done": .integers(session.doneLines.sorted()), "scripts": .array(scripts),
+      "section": .int(Int64(session.labSectionNumber)),
       "answers": .array(lesson.document.questions.compactMap { describeAnswer(to: $0, of: lesson) }),
       "exercises": .array(exercises), "isPreparing": .bool(state.isPreparing),
       "problem": state.progress.problem.map(JSON.string) ?? .null,

@@ -22,15 +22,26 @@ extension LiveLabSession {
     return best.index
   }
 
-  /// The section of the exercise that the student has just checked, or else of the next thing to do.
-  var currentSection: LabSection? {
+  /// The index of the next command, file or check.
+  private var nextItem: Int {
     let next = items.indices.dropFirst(position).first { index in
       switch items[index] {
       case .command, .file, .check: true
       case .solution, .wrong: false
       }
     }
-    var current = next ?? items.count
+    return next ?? items.count
+  }
+
+  /// The 1-based number of the section that the lab has reached.
+  var labSectionNumber: Int {
+    let next = nextItem
+    return (lesson?.document.sections.lastIndex { $0.firstItem <= next } ?? 0) + 1
+  }
+
+  /// The section of the exercise that the student has just checked, or else of the next thing to do.
+  var currentSection: LabSection? {
+    var current = nextItem
     if let checked = progress.checkedItem { current = done.contains(checked) ? max(current, checked) : checked }
     return lesson?.document.sections.last { $0.firstItem <= current }
   }

@@ -21,7 +21,10 @@ extension LiveLabSession {
     guard lesson.hasSetup || section != nil else { return }
     let session = try LiveLabSession(folder, lesson: lesson)
     defer { session.prompts.close() }
-    guard let section else { return try session.runSetup() }
+    guard let section else {
+      if let mismatch = session.mismatch { session.warn("the lesson's set-up has not run. \(mismatch)".printable) }
+      return try session.runSetup()
+    }
     let step = try lesson.section(numbered: section)
     session.resetHint = "Rebuilding the lab discards its changes, and starts from the lesson's first command."
     try session.throwIfLabDoesNotMatchLesson()

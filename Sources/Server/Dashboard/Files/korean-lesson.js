@@ -23,7 +23,7 @@ addKorean({
   'Write {file} on {place}': '{place}에 {file} 쓰기',
   'Running…': '실행 중…',
   'Done': '완료',
-  'Failed: see the terminal': '실패: 터미널을 확인하세요',
+  'Not completed': '완료되지 않음',
   'Exercise': '연습 문제',
   'Check': '확인',
   'Check {exercise}': '{exercise} 확인',

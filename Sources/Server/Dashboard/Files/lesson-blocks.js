@@ -12,7 +12,7 @@ export function commandBlockView(part, context) {
     el('div', { class: ['lesson-command', lesson.isLineDone(line) && 'is-done'] },
       el('span', { class: 'lesson-prompt' }, place === 'laptop' ? '$ ' : `${place}# `),
       el('kbd', {}, unbrokenWords(lesson.scriptAt(line)))),
-    showsOutput && expected.some(Boolean) && el('samp', { tabindex: 0, title: t('The author’s output') }, expected.join('\n')),
+    showsOutput && expected.some(Boolean) && authorOutputView(expected.join('\n')),
   ]);
   const places = [...new Set(part.commands.map(command => command.place))].join(', ');
   return runnableBlockView(part, context, {
@@ -52,8 +52,13 @@ export function lessonExerciseView(part, context) {
       isWatched && el('span', { class: 'muted' }, t('Also checked as you work'))),
     part.solution.length > 0 && context.fold({
       key: `solution ${part.exercise}`, summary: t('Solution'), onOpen: () => request('solution'),
-      children: commandBlockView({ line: part.solution[0].line, commands: part.solution }, context),
+      children: commandBlockView({ line: part.solution[0].line, commands: part.solution, isSolution: true }, context),
     }));
+}
+
+// Output in columns scrolls sideways, and sentences wrap.
+function authorOutputView(text) {
+  return el('samp', { class: /\S {2,}\S/.test(text) && 'has-columns', tabindex: 0, title: t('The author’s output') }, text);
 }
 
 function runnableBlockView(part, context, { verb, label, caption, content }) {
@@ -61,7 +66,8 @@ function runnableBlockView(part, context, { verb, label, caption, content }) {
   const run = lesson.runs.get(part.line);
   const isIncomplete = run?.sentences && !(part.commands ?? [part]).every(({ line }) => lesson.isLineDone(line));
   let state = lesson.isDone(part) && el('span', { class: 'good' }, icon('check'), ' ', t('Done'));
-  if (isIncomplete) state = el('span', { class: 'warn' }, t('Failed: see the terminal'));
+  // A solution's commands are not recorded as progress. Its exercise says whether they have worked.
+  if (isIncomplete && !part.isSolution) state = el('span', { class: 'warn' }, t('Not completed'));
   if (run?.isRunning) state = t('Running…');
   // Dragging over the text selects it for copying, and runs nothing.
   const onclick = ({ target }) => getSelection().isCollapsed && target.closest('kbd, .lesson-file') && context.run(part);

@@ -12,7 +12,6 @@ export class LessonModel {
 
   constructor({ id, title, parts, sections, hasTranslation, labStamp }) {
     this.id = id;
-    this.title = title;
     this.parts = parts;
     this.hasTranslation = hasTranslation;
     this.hasSections = sections.length > 0;

@@ -28,7 +28,7 @@ export function answerOutcomeView(part, { lesson, markdown }) {
     ? [t('Correct.'), t('Not quite.')] : [t('You predicted it.'), t('Not what you predicted.')];
   return el('div', { class: ['lesson-outcome callout', isRight ? 'good' : 'warn'], role: 'status' },
     el('p', {}, el('strong', {}, verdicts[isRight ? 0 : 1]),
-      part.block && [' ', t('The answer:'), ' ', markdown.spans(part.options[correct[0]])]),
+      part.block && [' ', el('br'), t('The answer:'), ' ', markdown.spans(part.options[correct[0]])]),
     markdown.text(explanation));
 }
 
