@@ -3,6 +3,7 @@
 import datetime
 import itertools
 import pathlib
+import re
 import tempfile
 
 from playwright.sync_api import expect
@@ -68,9 +69,12 @@ class PresenterTest(PresenterStage):
         self.press("l", "manager1의 하트비트를 기다립니다")
         self.press("l", "waits for a heartbeat")
         self.press("ArrowLeft", "wins the election")
+        self.lab.verb("clock", "rewind", "--to", "15s")
+        self.shows(CAPTION, "manager1 leads")
+        expect(page.locator(".presenter-stage .election-ring")).to_have_count(2)
         page.keyboard.press("Escape")
         expect(page.locator(".presenter")).to_have_count(0)
-        self.shows("#why", "marks manager1 Down")
+        self.shows("#standing", "manager1 is the leader")
 
     def test_the_demonstration_runs_inside_the_view(self):
         self.up("--managers", "3", "--workers", "2", "--seed", "7")
@@ -80,6 +84,9 @@ class PresenterTest(PresenterStage):
         expect(page.locator(".task-pill.is-running")).to_have_count(6)
         self.run_step("Send requests")
         expect(page.locator(".presenter-stage .marker[data-kind=request]").first).to_be_attached()
+        for mode in ["Paused", re.compile("Live|Catching up")]:
+            page.keyboard.press("Space")
+            self.shows(".presenter-mode", mode)
         self.run_step("Partition")
         self.shows(".wall-side.bad", "minority: 1 of 3")
         self.run_step("Heal all")

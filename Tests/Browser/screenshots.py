@@ -58,6 +58,7 @@ class Screenshots(ExperimentStage, PresenterStage):
         self.freeze_page_clock()
         page.locator(".presenter input").fill(str(start))
         page.locator(".presenter").focus()
+        page.mouse.move(0, 0)
 
         # The two long waits are shown faster.
         frames = self.record(lambda _, frames: len(frames) == 35)
@@ -77,7 +78,7 @@ class Screenshots(ExperimentStage, PresenterStage):
     def test_partition(self):
         self.up()
         self.serve_web()
-        page = self.open(viewport={"width": 1700, "height": 840}, color_scheme="dark")
+        page = self.open(viewport={"width": 1700, "height": 680}, color_scheme="dark")
         self.lab.verb("chaos", "partition", "manager1 worker1 | manager2 manager3 worker2 worker3")
         self.advance("70s")
         page.get_by_label("As seen by").select_option("manager1")
@@ -100,8 +101,12 @@ class Screenshots(ExperimentStage, PresenterStage):
                     student.click(part["line"])
                     exercises -= 1
             self.addCleanup(student.close)
-        self.new_page("http://127.0.0.1", viewport={"width": 1400, "height": 540}).goto(room.teacher_url)
-        self.shows("#roster", "Student C")
+        stuck = room.join("Student D")
+        self.addCleanup(stuck.close)
+        for command in ["docker service ps db", "docker node update --label ssd worker1", "docker service logs db"]:
+            stuck.run(command, "manager1")
+        self.new_page("http://127.0.0.1", viewport={"width": 1280, "height": 330}).goto(room.teacher_url)
+        self.shows("#roster", "Student D")
         self.shoot("teacher")
 
     def test_lesson(self):

@@ -10,7 +10,7 @@ addKorean({
   '{to} is refused by {voters}.': '{voters} 노드가 {to}의 투표 요청을 거절합니다.',
   'This view shows up to {limit} nodes, and the lab has {count}. Press Esc for the dashboard.':
     '이 화면은 노드를 {limit}대까지 표시하지만 랩에는 {count}대가 있습니다. Esc를 눌러 대시보드로 돌아가세요.',
-  '{standing}. Tasks keep running, but nothing can change.': '{standing}. 태스크는 계속 실행되지만 아무것도 바꿀 수 없습니다.',
+  '{standing}. Surviving tasks keep running, but nothing can change.': '{standing}. 살아남은 태스크는 계속 실행되지만 아무것도 바꿀 수 없습니다.',
   'No heartbeat comes from a leader. The first timer to run out starts an election.':
     '리더의 하트비트가 오지 않습니다. 타이머가 먼저 끝나는 매니저가 선거를 시작합니다.',
   'No candidate has a majority. The next timer to run out starts another election.':

@@ -34,7 +34,7 @@ export function captionFor(moment, { script, clock }) {
 function captionWithoutLeader({ at, timers, picture }) {
   const [tone, standing] = picture.standing;
   if (tone === 'good') return null;
-  if (tone === 'bad') return { kind: 'failure', text: t('{standing}. Tasks keep running, but nothing can change.', { standing }) };
+  if (tone === 'bad') return { kind: 'failure', text: t('{standing}. Surviving tasks keep running, but nothing can change.', { standing }) };
   if (picture.machines.some(machine => machine.raft?.role === 'candidate')) {
     return { kind: 'election', text: t('No candidate has a majority. The next timer to run out starts another election.') };
   }

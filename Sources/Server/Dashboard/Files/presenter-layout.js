@@ -72,7 +72,7 @@ export class StageLayout {
   curve(from, to) {
     const columnsApart = Math.abs(to.along - from.along) / this.pitch;
     const isWithinRow = from.across * to.across > 0;
-    const bend = isWithinRow ? from.across * Math.max(-1, 0.8 - 0.65 * columnsApart) : 0;
+    const bend = isWithinRow ? -from.across * Math.min(1, 0.4 * columnsApart - 0.25) : 0;
     const start = stepOutOfNode(from, to, bend);
     const end = stepOutOfNode(to, from, bend);
     return share => ({

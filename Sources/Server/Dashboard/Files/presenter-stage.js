@@ -25,6 +25,7 @@ export class PresenterStage {
   #slotPoints = new Map();
   #movesInstantly = true;
   #size = '';
+  #lastInstant = 0;
 
   // `getNodeMenu(name)` returns the items of a node's menu; it is null in a report.
   constructor(getNodeMenu) {
@@ -41,7 +42,8 @@ export class PresenterStage {
       return;
     }
     const size = `${clientWidth} ${clientHeight}`;
-    this.#movesInstantly = moment.isMotionReduced || size !== this.#size;
+    this.#movesInstantly = moment.isMotionReduced || size !== this.#size || at < this.#lastInstant;
+    this.#lastInstant = at;
     this.#size = size;
     this.#previousMoves = this.#moves;
     this.#moves = new Map();
