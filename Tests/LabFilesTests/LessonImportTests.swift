@@ -119,6 +119,13 @@ import Testing
     #expect(result.hasNotice("a.md:5: `cat gone` fails in a lab"))
   }
 
+  @Test("a command that would wait for Ctrl+C is changed so that it ends") func blockingCommands() throws {
+    let page = "```docker run --name web nginx\ndocker logs -f web\nsleep 1d\n```{{exec}}"
+    let result = try importLesson("a.md", in: TemporaryLessonFolder(["a.md": page]))
+    #expect(result.visible.map(\.script) == ["docker run --detach --name web nginx", "docker logs web"])
+    #expect(result.lesson.notices.count { $0.includes("does not end by itself") } == 3)
+  }
+
   @Test("nothing outside a scenario's folder is read") func confinement() throws {
     let folder = try TemporaryLessonFolder([
       "index.json": """

@@ -279,7 +279,7 @@ struct LabParser {
   /// Reads a paragraph that begins with `**Predict:**`. Returns false if none begins at the current line.
   private mutating func tryReadPredictionParagraph() -> Bool {
     func endsParagraph(_ line: String) -> Bool {
-      line.trimmed().isEmpty || line.hasPrefix("#") || CodeFence(line) != nil
+      line.trimmed().isEmpty || ["#", "```", "- ", "* ", "1. ", "|", ">", "<"].contains(where: line.hasPrefix)
     }
     guard let label = LabQuestion.predictionLabels.first(where: lines[at].hasPrefix),
       document.prose.last != at || endsParagraph(lines[at - 1])

@@ -46,6 +46,13 @@ struct ForeignCodeBlock {
     language = info.prefix { $0 != " " && $0 != "{" }.lowercased()
     var afterLanguage = info.dropFirst(language.count)
     action = CodeAction(consuming: &afterLanguage)
+    // Some authors begin the command on the line of the fence.
+    if action == nil, !afterLanguage.isEmpty, !ShellSnippet.languages.contains(language),
+      ShellSnippet.looksLikeCommands([info])
+    {
+      lines = [info]
+      language = ""
+    }
     rest.removeFirst()
     while !isClosed, let line = rest.popFirst() {
       let code = line.dropFirst(line.prefix(indentation).prefix(while: \.isWhitespace).count)

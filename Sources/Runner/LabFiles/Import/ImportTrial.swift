@@ -3,6 +3,8 @@ import SimBase
 
 /// Runs an imported lesson once, to leave out the commands that a lab cannot run and to find where it must wait.
 struct ImportTrial {
+  private static let interactiveReason = "it is interactive, so students must type it"
+
   private(set) var lesson: ImportedLesson
   /// The commands that stay in the lesson although they fail, each with its error.
   private(set) var failures: [(command: ImportedCommand, error: String)] = []
@@ -22,7 +24,7 @@ struct ImportTrial {
     for isSetup in [true, false] {
       for case (let index, .command(var command)) in blocks.enumerated()
       where !command.isLeftOut && (command.role == .setup) == isSetup {
-        if let reason = reasonToLeaveOut(command) {
+        if let reason = reasonToLeaveOut(&command) {
           lesson.leaveOut(&command, because: reason)
         } else if case .check = command.role {
           previousIndex = nil
@@ -38,18 +40,30 @@ struct ImportTrial {
   }
 
   /// Runs a command, unless it is plain that it makes no sense at a node's prompt. Returns nil if the command can stay.
-  private mutating func reasonToLeaveOut(_ command: ImportedCommand) -> String? {
+  private mutating func reasonToLeaveOut(_ command: inout ImportedCommand) -> String? {
     if case .check = command.role { return reasonToLeaveOut(check: command) }
     let words = command.script.split(whereSeparator: \.isWhitespace)
     if words.first == "exit" || words.first?.hasPrefix("docker") == true { nodesInContainer.remove(command.node) }
     if words.first == "exit" || words == ["clear"] { return "it only controls the terminal" }
+    if ["vi", "vim", "nano"].contains(words.first ?? "") { return Self.interactiveReason }
     if nodesInContainer.contains(command.node) { return "it is meant to be typed inside the container" }
     let result = runRetryingAfterWait(command)
-    if let program = Self.missingProgram(in: result) { return "a lab's commands cannot use \(program)" }
+    if let program = Self.missingProgram(in: result) {
+      let reason = "a lab's commands cannot use \(program)"
+      // A script that went on without the program may have done work that later commands need.
+      guard result.status == 0, !command.script.hasPrefix(program) else { return reason }
+      failures.append((command, reason))
+    }
     guard let status = result.status else {
       let opensShell = words.contains { ["-it", "-ti", "-i", "--interactive"].contains(String($0)) }
-      if opensShell { nodesInContainer.insert(command.node) }
-      return opensShell ? "it is interactive, so students must type it" : "it does not end by itself"
+      if opensShell {
+        nodesInContainer.insert(command.node)
+        return Self.interactiveReason
+      }
+      guard let script = Self.nonBlockingForm(of: command.script) else { return "it does not end by itself" }
+      command.script = script
+      lesson.addNotice("this command does not end by itself, so it is now \(command.summary)", at: command.origin)
+      return nil
     }
     if status == 0 { return nil }
     if command.role == .setup { return "it fails with: \(Self.errorLine(of: result))" }
@@ -58,17 +72,16 @@ struct ImportTrial {
   }
 
   private mutating func reasonToLeaveOut(check: ImportedCommand) -> String? {
-    var isSolved = false
-    if let previousIndex, case .command(let previous) = lesson.blocks[previousIndex] {
-      isSolved = previous.role != .setup
-    }
     if runRetryingAfterWait(check).status == 0 { return nil }
     // The check discards its script's output, which names what is missing.
     let script = check.script.split(separator: " ").prefix(2).joined(separator: " ")
     if let program = Self.missingProgram(in: run(script, at: machine(of: check))) {
       return "its script needs \(program)"
     }
-    failures.append((check, isSolved ? "the commands before it do not satisfy it" : "it has no solution yet"))
+    if let previousIndex, case .command(let previous) = lesson.blocks[previousIndex], case .solution = previous.role {
+      return "in a lab, it fails after its own solution"
+    }
+    failures.append((check, "no command before it satisfies it, so it needs a solution block"))
     return nil
   }
 
@@ -97,6 +110,20 @@ struct ImportTrial {
       LabCommand(
         line: 0, machine: machine, script: script, expected: [], expectedLines: 0..<0,
         isUnordered: false, isRequired: false))
+  }
+
+  /// Returns a form of a command that ends where a student would have pressed Ctrl+C, or nil if there is none.
+  private static func nonBlockingForm(of script: String) -> String? {
+    let words = script.split(separator: " ", omittingEmptySubsequences: false)
+    if words.first == "docker", words.contains("logs"),
+      let flag = words.lastIndex(where: { $0 == "-f" || $0 == "--follow" })
+    {
+      return (words[..<flag] + words[(flag + 1)...]).joined(separator: " ")
+    }
+    let verbs = ["service create", "service update", "service scale", "run", "container run", "compose up"]
+    guard let prefix = verbs.map({ "docker \($0) " }).first(where: script.hasPrefix), !script.includes("--detach")
+    else { return nil }
+    return prefix + "--detach " + script.dropFirst(prefix.count)
   }
 
   private static func returnsBeforeTasksRun(_ script: String) -> Bool {

@@ -25,7 +25,11 @@ extension ImportedLesson {
   /// Adds a command of the original lesson. One that needs another node's engine moves to the laptop, because a node's
   /// prompt reaches only its own.
   mutating func addAdaptedCommand(_ original: String, node: Int, role: ImportedCommand.Role, origin: String) {
-    let script = replacingHostVariables(in: original)
+    var script = replacingHostVariables(in: original)
+    if script.hasPrefix("docker swarm "), script.includes("eth1") {
+      script = script.replacing("eth1", with: "eth0")
+      addNotice("eth1 is now eth0, the interface of a lab's node", at: origin)
+    }
     guard let adapted = laptopScript(for: script, node: node) else {
       return addCommand(script, node: node, role: role, origin: origin)
     }

@@ -24,8 +24,8 @@ package struct ImportedLesson {
   let pictureFolder: String
   /// The contents of each picture, by its path relative to the lab file.
   package private(set) var pictures = SortedMap<String, [UInt8]>()
-  /// One line for each thing that was left out or changed, or that fails in a lab.
-  package private(set) var notices: [String] = []
+  /// The notices about each file of the original, in the order in which they arose.
+  private var noticesByFile: [String: [(line: Int, text: String)]] = [:]
   private var distinctNotices: Set<String> = []
 
   init(pictureFolder: String) { self.pictureFolder = pictureFolder }
@@ -52,13 +52,20 @@ package struct ImportedLesson {
     return hasOnlyShellBlocks || lines.contains(where: CodeAction.isMarked)
   }
 
+  /// One line for each thing that was left out or changed, or that fails in a lab, ordered by file and line.
+  package var notices: [String] {
+    noticesByFile.sorted { $0.key < $1.key }.flatMap { $0.value.sorted { $0.line < $1.line }.map(\.text) }
+  }
+
   var commands: [ImportedCommand] { blocks.compactMap { if case .command(let command) = $0 { command } else { nil } } }
 
   func nodeName(_ number: Int) -> String { nodeNamePrefix + String(number) }
 
   mutating func addNotice(_ message: String, at origin: String) {
     let notice = "\(origin): \(message)".replacing("\n", with: " ").printable
-    if distinctNotices.insert(notice).inserted { notices.append(notice) }
+    guard distinctNotices.insert(notice).inserted else { return }
+    let file = origin.prefix { $0 != ":" }
+    noticesByFile[String(file), default: []].append((Int(origin.dropFirst(file.count + 1)) ?? 0, notice))
   }
 
   mutating func addNotice(unusedSettings keys: [String], at origin: String) {

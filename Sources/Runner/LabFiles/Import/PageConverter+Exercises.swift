@@ -36,8 +36,7 @@ extension PageConverter {
 
   /// Converts the blocks of a `<details>` element, which are the last ones of the lesson.
   ///
-  /// In an exercise, a fold named Solution gives the solution, and a fold named Tip or Hint gives a hint. Any other fold
-  /// stays, unless it has commands, which a lab file cannot fold.
+  /// In an exercise, a fold named Solution gives the solution, and a fold named Tip or Hint gives a hint.
   mutating func convertDetails(startingAt start: Int) {
     let blocks = Array(lesson.blocks[start...])
     let commands = blocks.compactMap { if case .command(let command) = $0 { command } else { nil } }
@@ -46,27 +45,19 @@ extension PageConverter {
     let words = summary.split { !$0.isLetter }
     let isSolution = words.contains("solution") || words.contains("answer")
     let isHint = words.contains { ["tip", "tips", "hint", "hints"].contains(String($0)) }
+    let closingTag: [ImportedLesson.Block] = text.includes("</details>") ? [] : [.markdown("</details>")]
     lesson.blocks.removeSubrange(start...)
     if let exercise = page.exercise, isHint {
       lesson.blocks.append(.hint(Self.removingFoldTags(from: text), exercise: exercise))
     } else if let exercise = page.exercise, isSolution {
-      addFold(text)
+      lesson.blocks += [.markdown(text)] + closingTag
       for var command in commands {
         command.role = .solution(exercise: exercise)
         lesson.blocks.append(.command(command))
       }
-    } else if commands.isEmpty {
-      addFold(text)
     } else {
-      addNotice("a folded section is shown unfolded, because it has commands")
-      lesson.blocks += blocks.map {
-        if case .markdown(let text) = $0 { .markdown(Self.removingFoldTags(from: text)) } else { $0 }
-      }
+      lesson.blocks += blocks + closingTag
     }
-  }
-
-  private mutating func addFold(_ text: String) {
-    lesson.blocks.append(.markdown(text.includes("</details>") ? text : text + "\n\n</details>"))
   }
 
   private static func plainMarkdown(of block: ImportedLesson.Block) -> String {

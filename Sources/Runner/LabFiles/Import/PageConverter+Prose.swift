@@ -62,7 +62,7 @@ extension PageConverter {
   private mutating func markdown(for element: InlineElement) -> String {
     switch element.kind {
     case .text:
-      if ["{%", "{{TRAFFIC", "[[HOST", "[[KATACODA"].contains(where: element.source.includes) {
+      if ["{%", "{{exec", "{{copy", "{{TRAFFIC", "[[HOST", "[[KATACODA"].contains(where: element.source.includes) {
         addNotice("a template tag or variable in this paragraph stays as it is")
       }
       return HTMLText.decode(element.source)

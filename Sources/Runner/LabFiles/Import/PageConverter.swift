@@ -25,8 +25,9 @@ struct PageConverter {
   /// Whether shell blocks are commands, because the page marks none as such.
   private let runsShellBlocks: Bool
   private let headingShift: Int
-  /// The lesson's block at which the open `<details>` element begins.
+  /// The lesson's block at which the outermost open `<details>` element begins.
   private var detailsStart: Int?
+  private var detailsDepth = 0
 
   static func convert(_ page: Page, into lesson: inout ImportedLesson) {
     var converter = PageConverter(page, lesson: lesson)
@@ -74,20 +75,20 @@ struct PageConverter {
   private mutating func convertProse() {
     let start = rest.startIndex
     let line = rest[start].trimmed()
-    if line.hasPrefix("<details") {
-      closeDetails()
-      detailsStart = lesson.blocks.count
-    }
+    if line.hasPrefix("<details"), detailsStart == nil { detailsStart = lesson.blocks.count }
     var lines = [rest.removeFirst()]
     while let next = rest.first, !Self.endsParagraph(next), lines.last?.includes("</details>") == false {
       lines.append(rest.removeFirst())
     }
     convertParagraph(lines.joined(separator: "\n"), firstLine: start + 1)
-    if lines.last?.includes("</details>") == true { closeDetails() }
+    guard detailsStart != nil else { return }
+    detailsDepth += lines.count { $0.includes("<details") } - lines.count { $0.includes("</details>") }
+    if detailsDepth <= 0 { closeDetails() }
   }
 
   private mutating func closeDetails() {
     guard let start = detailsStart.take() else { return }
+    detailsDepth = 0
     convertDetails(startingAt: start)
   }
 

@@ -109,7 +109,8 @@ struct ScenarioReader {
     lesson.addCommand(ShellSnippet.writeCommand(text: text, path: path), node: 1, role: .setup, origin: origin)
     // Katacoda's scripts succeed by printing "done", and Killercoda's by their exit status.
     let printsDone = ["echo \"done\"", "echo 'done'", "echo done"].contains(where: script.includes)
-    let command = "bash \(path) " + (printsDone ? "2>&1 | grep -qx done" : ">/dev/null 2>&1")
+    let setsStatus = script.includes("exit ") || script.includes("set -e")
+    let command = "bash \(path) " + (printsDone && !setsStatus ? "2>&1 | grep -qx done" : ">/dev/null 2>&1")
     lesson.addCommand(command, node: 1, role: .check(exercise: name), origin: origin)
   }
 

@@ -2,9 +2,16 @@ import OSSupport
 import SimBase
 
 extension LabDocument {
+  /// The lines of the `**Predict:**` paragraphs. They have no answer to hold back, so they are played as prose.
+  var predictionParagraphLines: [Int] {
+    let lines = Set(questionAndHintLines)
+    return questions.flatMap { ($0.line...).prefix(while: lines.contains) }
+  }
+
   /// The passages with which `lab play` asks each question and later gives its answer, in playing order.
   var questionPassages: [PlaybackStep] {
     questions.flatMap { question -> [PlaybackStep] in
+      guard CodeFence(source.lines[question.line - 1].text) != nil else { return [] }
       let isKorean = question.text.unicodeScalars.contains { ("가"..."힣").contains($0) }
       let label = LabQuestion.predictionLabels[isKorean ? 1 : 0]
       let options = question.options.enumerated().map { "\($0 + 1). \($1.text)" }

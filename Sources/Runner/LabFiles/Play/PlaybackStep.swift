@@ -36,7 +36,7 @@ extension LabDocument {
   /// The lab's steps in playing order, with each solution placed at its check. The set-up is not among them.
   var playbackSteps: [PlaybackStep] {
     var cues: [PlaybackStep] = []
-    var unread = prose[...]
+    var unread = (prose + predictionParagraphLines).sorted()[...]
     func appendProseSteps(beforeLine end: Int) {
       while let first = unread.first, first < end {
         let stop = min(end, sections.first { $0.line > first }?.line ?? end)
