@@ -1,7 +1,8 @@
 """Measures a class on loopback: class_load.py BINARY [STUDENTS [SECONDS]]. Needs Linux.
 
-Each student has what an open page has: the feed, the history, the terminals, and two polls every two seconds. Each
-types a command every ten seconds. A response lasts from Enter to the end of the command's output.
+Each student has what an open page has: the feed, the history, the terminals and the polls. Each has answered a
+prediction, works on an exercise that is checked automatically, and types a command every ten seconds. The teacher's
+page is open on one student's commands. A response lasts from Enter to the end of the command's output.
 """
 
 import contextlib
@@ -36,23 +37,29 @@ def follow_feed(student):
             time.sleep(1)
 
 
-def poll(student):
-    url = urllib.parse.urlsplit(student.url)
+def poll(address, routes, seconds):
+    url = urllib.parse.urlsplit(address)
     connection = http.client.HTTPConnection(url.netloc)
     with contextlib.suppress(OSError, http.client.HTTPException):
         while True:
-            for route in ("links", "unmodelled"):
+            for route in routes:
                 connection.request("GET", url.path + route)
                 connection.getresponse().read()
-            time.sleep(2)
+            time.sleep(seconds)
 
 
 def open_page(room, name):
     student = room.join(name)
     in_background(follow_feed, student)
     assert ask(student.url + "history")[0] == 200
+    student.connect()
+    parts = student.hear("book")["parts"]
+    student.send("answer", question=next(part["question"] for part in parts if "question" in part), choices=[0])
     student.run("docker service create -d --name web --replicas 2 -p 8080:80 nginx:alpine", "manager1")
-    in_background(poll, student)
+    # After a failed check, the lab goes on checking that exercise by itself.
+    assert student.click(next(part["line"] for part in parts if "exercise" in part))
+    in_background(poll, student.url, ["links", "unmodelled"], 2)
+    in_background(poll, student.url, ["class"], 3)
     return student
 
 
@@ -95,6 +102,7 @@ def main(binary, count="100", seconds="60"):
     try:
         print("| Students | Commands | Median, ms | p95, ms | Memory (PSS), MiB |\n|---|---|---|---|---|")
         students = [open_page(room, "Student 0")]
+        in_background(poll, room.teacher_url, ["roster", "commands/1"], 2)
         time.sleep(INTERVAL)
         row("1, a command each second", measure(students, int(seconds), interval=1))
         students += [open_page(room, f"Student {number}") for number in range(1, int(count))]
