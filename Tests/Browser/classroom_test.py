@@ -62,14 +62,18 @@ class Class(desk_test.Desk):
         self.assertNotIn(self.room.teacher_url, teacher.url)
         other, minji = self.join(MARKUP[:55], 1920, 1080), self.join("김민지", 1280, 720)
         for self.page in (other, minji):
+            self.page.get_by_role("radio").first.check()
+            self.click("Answer")
             for number in (0, 1):
-                self.assertEqual(self.finish(self.page.locator(".desk-book > .desk-block").nth(number)), "✓ Done")
-            self.assertEqual(self.finish(self.page.locator(".desk-exercise").first), "Not yet")
+                self.assertIn("Done", self.finish(self.page.locator(".lesson-block").nth(number)))
+            self.click("2. Exercise: a home for the database")
+            self.click("Check home-for-db")
+            self.shows(".lesson-exercise", "Not yet")
             self.review("lesson")
-        exercise = minji.locator(".desk-exercise").first
-        exercise.get_by_text("Solution").click()
-        self.finish(exercise.locator(".desk-block"))
-        self.assertEqual(self.finish(exercise), "✓ Done")
+        exercise = minji.locator(".lesson-exercise")
+        exercise.get_by_text("Solution", exact=True).click()
+        exercise.locator(".lesson-block").get_by_role("button").first.click()
+        expect(exercise).to_contain_text("Solved")
 
         minji.get_by_role("tab", name="manager1").click()
         self.edit("stack.yml", STACK)
@@ -82,7 +86,7 @@ class Class(desk_test.Desk):
         popup.value.close()
 
         minji.reload()
-        expect(exercise).to_contain_text("✓ Done")
+        expect(exercise).to_contain_text("Solved")
         self.room.kill()
         self.shows("#notice", "when the class is back")
         self.room.verb("up")
@@ -96,27 +100,31 @@ class Class(desk_test.Desk):
         self.page = teacher
         stuck, done = teacher.locator("tbody tr").nth(0), teacher.locator("tbody tr").nth(1)
         expect(stuck).to_contain_text(MARKUP[:55])
-        expect(stuck).to_contain_text("home-for-db, attempt 1: ")
-        expect(done).to_contain_text("✓ home-for-db (solution)")
+        expect(stuck.get_by_label("home-for-db: failed")).to_be_visible()
+        expect(done.get_by_label("home-for-db: passed")).to_be_visible()
+        self.shows("#totals", "Failing 1 · hints 0 · solution 1")
         expect(done).to_contain_text("docker stack ls")
         self.review("teacher")
-        with teacher.expect_popup() as popup:
-            teacher.get_by_role("link", name="Open the lab of 김민지").click()
+        with teacher.context.expect_page() as popup:
+            self.choose("Actions for 김민지", "Open lab")
         expect(popup.value.locator("#services")).to_contain_text("own_web")
         popup.value.close()
-        teacher.get_by_label("Fault").fill("kill worker1")
+        self.click("Inject a fault")
+        teacher.get_by_label("Fault", exact=True).fill("kill worker1")
         self.click("Apply to all")
         self.shows("#outcome", "Done in 2 of 2 labs")
         expect(other.locator("#truth [data-place=worker1]")).to_contain_text("killed")
-        stuck.get_by_role("button", name="Reset").click()
+        self.choose("Actions for " + MARKUP[:55], "Reset")
+        self.click("Reset")
         expect(other.locator("#truth [data-place=worker1]")).not_to_contain_text("killed")
-        self.click("Close joins")
+        self.choose("More class actions", "Close joins")
         self.shows("#summary", "closed to new students")
+        self.click("Next lesson")
         self.click("Start for all")
         for page in (other, minji):
-            expect(page.locator(".desk-book h2")).to_contain_text("The routing mesh")
+            expect(page.locator(".lesson-title")).to_contain_text("The routing mesh")
         with teacher.expect_download() as download:
-            teacher.get_by_role("link", name="Results as CSV").click()
+            self.choose("More class actions", "Results as CSV")
         with open(download.value.path(), encoding="utf-8-sig") as file:
             passed = [(row["student"], row["exercise"]) for row in csv.DictReader(file) if row["result"] == "passed"]
         self.assertEqual(passed, [("김민지", "home-for-db")])

@@ -337,6 +337,9 @@ class Teaching(ClassTest):
         self.assertRegex(ada.hear("reply")["result"]["url"], "^data:image/svg")
         self.room.teacher("lesson", {"id": "102-drain-and-rolling-update.lab.md"})
         self.assertEqual([".ko." in name for name in self.column("lessonID")], [False, True, True, True])
+        bob.send("language", language="en")
+        bob.run("true")
+        self.assertEqual(self.column("sectionNumber")[1], 1, "a page in the other language keeps its position")
 
     def test_a_cookie_returns_only_to_its_own_lab_port_and_path(self):
         self.up("--lab", str(SAMPLE_LESSON))

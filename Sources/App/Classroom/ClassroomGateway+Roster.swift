@@ -12,6 +12,7 @@ extension ClassroomGateway {
     let record = classroom.record
     let folder = classroom.folder
     let lessons = classroom.lessons
+    let assignedName = classroom.assignedLesson.lesson.name
     let online = Set(classroom.labs.filter { $0.value.pageCount > 0 }.keys)
     let startFailures = classroom.labs.compactMapValues(\.startFailure)
     let now = date.wholeSeconds
@@ -22,11 +23,11 @@ extension ClassroomGateway {
     ]
     send(.secureResponseHead(contentType: "application/json"), to: client) {
       let report = ClassroomProgressReport(record, in: folder)
-      let lessonsByID = Dictionary(lessons.map { ($0.lesson.id, $0) }) { first, _ in first }
+      let versionsByName = Dictionary(grouping: lessons, by: \.lesson.name)
       let students = report.json { student, results in
         let commands = StudentCommandLog(of: folder.labFolder(ofStudent: student.number)).commands
         let activity = StudentActivity(
-          student: student, results: results, lesson: lessonsByID[results.lessonID],
+          student: student, results: results, lessonVersions: versionsByName[results.lesson] ?? [],
           failedCommandCount: commands.prefix(while: \.isFailure).count, isOnline: online.contains(student.number),
           hasLabFailed: startFailures[student.number] != nil, now: now)
         return .merging(["lab": .string("../../lab/\(student.key)/")], activity.json)
@@ -34,7 +35,7 @@ extension ClassroomGateway {
         startFailures[student.number]
       }
       let results = report.rows.map(\.results)
-      let namesInUse = Set(results.map(\.lesson) + [lessonsByID[record.lesson]?.lesson.name])
+      let namesInUse = Set(results.map(\.lesson) + [assignedName])
       let summaries = lessons.map(\.lesson).filter { namesInUse.contains($0.name) }.map {
         LessonSummary($0, results: results).json
       }

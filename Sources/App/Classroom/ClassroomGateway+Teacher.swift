@@ -68,6 +68,7 @@ extension ClassroomGateway {
   {
     let assigned = classroom.assignedLesson
     let section = try assigned.validatedSection(request.object["section"])
+    let versions = classroom.lessons.filter { $0.lesson.name == assigned.lesson.name }
     let onlyBehind = try request.object["onlyBehind"].isNull ? false : request.flag("onlyBehind")
     runOnAllStudentLabs(respondingTo: client, concurrency: Self.maxConcurrentRebuilds, failsIfNoneSucceeds: true) {
       [classroom] lab in
@@ -75,7 +76,8 @@ extension ClassroomGateway {
       if lesson.lesson.name != assigned.lesson.name {
         return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "is in another lesson"))
       }
-      if onlyBehind, lesson.sectionNumber(of: StudentResults(of: lab.folder)) >= section {
+      // A lab whose position is unknown keeps its work.
+      if onlyBehind, StudentResults(of: lab.folder).sectionNumber(in: versions) ?? section >= section {
         return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "has reached this section already"))
       }
       return lab.recreate(for: lesson, section: section)

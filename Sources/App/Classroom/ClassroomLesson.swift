@@ -21,11 +21,6 @@ package struct ClassroomLesson: Sendable {
     self.plan.real = nil
   }
 
-  /// Returns the 1-based number of the section that a student has reached, or 0 before the first.
-  func sectionNumber(of results: StudentResults) -> Int {
-    lesson.document.sections.firstIndex { $0.title == results.section }.map { $0 + 1 } ?? 0
-  }
-
   /// Returns the section number that a request gives, or throws if the lesson has no such section.
   func validatedSection(_ value: JSON) throws(ClassroomRequestError) -> Int {
     let count = lesson.document.sections.count
@@ -37,4 +32,14 @@ package struct ClassroomLesson: Sendable {
   }
 
   var json: JSON { ["id": .string(lesson.id), "title": .string(lesson.document.title)] }
+}
+
+extension StudentResults {
+  /// Returns the 1-based number of the student's section, 0 before the first, or nil if its heading has been edited.
+  /// The heading may be that of any of the lesson's `versions`, since each page chooses its own language.
+  func sectionNumber(in versions: [ClassroomLesson]) -> Int? {
+    if section.isEmpty { return 0 }
+    let indices = versions.compactMap { version in version.lesson.document.sections.lastIndex { $0.title == section } }
+    return indices.first.map { $0 + 1 }
+  }
 }

@@ -16,7 +16,8 @@ struct StudentActivity {
 
   let student: PersistedClassroomState.Student
   let results: StudentResults
-  let lesson: ClassroomLesson?
+  /// The student's lesson in each language.
+  let lessonVersions: [ClassroomLesson]
   let failedCommandCount: Int
   let isOnline: Bool
   let hasLabFailed: Bool
@@ -26,7 +27,7 @@ struct StudentActivity {
   var json: JSON {
     [
       "online": .bool(isOnline), "handRaised": .bool(student.handRaisedAt != nil),
-      "sectionNumber": .int(Int64(lesson?.sectionNumber(of: results) ?? 0)),
+      "sectionNumber": .int(Int64(results.sectionNumber(in: lessonVersions) ?? 0)),
       "failedCommands": .int(Int64(failedCommandCount)),
       "stuck": stuck.map { ["reason": .string($0.reason.rawValue), "count": .int(Int64($0.count))] } ?? .null,
     ]
