@@ -142,6 +142,12 @@ import Testing
     #expect(result.lesson.notices.count { $0.includes("outside the lesson's folder") } == 5)
   }
 
+  @Test("a lesson with too many commands is refused before any of them runs") func commandLimit() throws {
+    let folder = try TemporaryLessonFolder(["a.md": "```sh\n" + String(repeating: "true\n", count: 1_001) + "```"])
+    let error = #expect(throws: LabError.self) { try ImportedLesson.read(folder.path + "/a.md", pictureFolder: "p") }
+    #expect(error?.description.includes("more than 1000 commands") == true)
+  }
+
   @Test("an index that is not a scenario is refused", arguments: ["", "{", "[]", #"{"details": {"steps": 1}}"#])
   func invalidIndex(text: String) throws {
     let folder = try TemporaryLessonFolder(["index.json": text])

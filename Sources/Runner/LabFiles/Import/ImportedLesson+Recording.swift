@@ -5,16 +5,12 @@ import SimBase
 extension ImportedLesson {
   package typealias BackendFactory = (LabDocument, _ seed: UInt64) throws -> any ClusterBackend
 
-  private static let maximumCommandCount = 1_000
   /// A command that is left out may have had effects in its trial, so trials repeat until nothing changes.
   private static let maximumTrialCount = 4
 
   /// Runs the lesson on simulated clusters, and returns its lab file with the output of each command. Returns nil if
   /// no command is left to run.
   package mutating func recordLabFile(named file: String, makeBackend: BackendFactory) throws -> String? {
-    guard commands.count <= Self.maximumCommandCount else {
-      throw LabError.refused("the lesson has more than \(Self.maximumCommandCount) commands. Import it in parts.")
-    }
     func makeRunner(_ document: LabDocument) throws -> LabRunner {
       LabRunner(document, file: file, on: try makeBackend(document, Self.seed))
     }

@@ -13,6 +13,7 @@ package struct ImportedLesson {
   }
 
   static let maximumNodeCount = 9
+  static let maximumCommandCount = 1_000
   static let seed: UInt64 = 7
 
   var title = ""
@@ -20,6 +21,7 @@ package struct ImportedLesson {
   var nodeNamePrefix = "node"
   var nodeCount = 1
   var blocks: [Block] = []
+  private var addedCommandCount = 0
   /// The folder, relative to the lab file, in which the text expects its pictures.
   let pictureFolder: String
   /// The contents of each picture, by its path relative to the lab file.
@@ -37,6 +39,9 @@ package struct ImportedLesson {
       try ScenarioReader(path: path).read(into: &lesson)
     } else {
       try PostReader(path: path).read(into: &lesson)
+    }
+    if lesson.hasTooManyCommands {
+      throw .refused("\(path) has more than \(maximumCommandCount) commands. Import it in parts.")
     }
     lesson.addMissingJoins()
     return lesson
@@ -58,6 +63,9 @@ package struct ImportedLesson {
   }
 
   var commands: [ImportedCommand] { blocks.compactMap { if case .command(let command) = $0 { command } else { nil } } }
+
+  /// Whether the lesson will be refused, so that its reader can stop.
+  var hasTooManyCommands: Bool { addedCommandCount > Self.maximumCommandCount }
 
   func nodeName(_ number: Int) -> String { nodeNamePrefix + String(number) }
 
@@ -93,6 +101,7 @@ package struct ImportedLesson {
         &command, because: "it has a placeholder, is unfinished, or exceeds \(ShellSnippet.maximumLineCount) lines")
     }
     blocks.append(.command(command))
+    addedCommandCount += 1
   }
 
   mutating func leaveOut(_ command: inout ImportedCommand, because reason: String) {

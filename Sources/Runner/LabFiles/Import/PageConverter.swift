@@ -31,7 +31,7 @@ struct PageConverter {
 
   static func convert(_ page: Page, into lesson: inout ImportedLesson) {
     var converter = PageConverter(page, lesson: lesson)
-    while !converter.rest.isEmpty { converter.convertNextBlock() }
+    while !converter.rest.isEmpty, !converter.lesson.hasTooManyCommands { converter.convertNextBlock() }
     converter.closeDetails()
     lesson = converter.lesson
   }

@@ -22,7 +22,9 @@ extension ScenarioReader {
         let pattern = PathPattern(name == "*" ? "**" : name)
         let matches = PathPattern.containsGlobCharacters(name) ? paths.filter(pattern.matches) : [name]
         if matches.isEmpty { lesson.addNotice("no asset matches \(name)", at: indexName) }
-        for path in matches { addAsset(at: path, settings: asset, node: node, to: &lesson) }
+        for path in matches where !lesson.hasTooManyCommands {
+          addAsset(at: path, settings: asset, node: node, to: &lesson)
+        }
       }
     }
   }
@@ -48,7 +50,7 @@ extension ScenarioReader {
     while let path = pending.popLast() {
       if files.count + pending.count > Self.maximumAssetCount { return nil }
       guard let resolved = try? folder.resolve("assets/" + path), Files.isFolder(resolved) else {
-        files.append(path)
+        if !path.isEmpty { files.append(path) }
         continue
       }
       // A symbolic link can lead back to a folder above it.

@@ -14,7 +14,7 @@ enum ShellSnippet {
     let isTranscript = firstStatement(in: lines).flatMap(commandAfterPrompt) != nil
     var commands: [(index: Int, script: String)] = []
     var rest = lines[...]
-    while let line = rest.popFirst()?.trimmed() {
+    while commands.count <= ImportedLesson.maximumCommandCount, let line = rest.popFirst()?.trimmed() {
       guard isStatement(line), var script = isTranscript ? commandAfterPrompt(line) : line else { continue }
       let index = rest.startIndex - 1
       while !ShellLanguage.isComplete(script), !endsInPlaceholder(script), let next = rest.popFirst() {

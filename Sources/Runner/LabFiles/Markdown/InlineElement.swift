@@ -60,11 +60,20 @@ struct InlineElement: Equatable {
   }
 
   private static func parseTag(at bytes: ArraySlice<UInt8>) -> (kind: Kind, end: Int)? {
-    if bytes.starts(with: "<!--".utf8) { return bytes.firstRange(of: "-->".utf8).map { (.text, $0.upperBound) } }
+    if bytes.starts(with: "<!--".utf8) { return parseComment(at: bytes) }
     let inside = bytes.dropFirst().prefix { $0 != UInt8(ascii: ">") && $0 != UInt8(ascii: "<") }
     guard bytes[inside.endIndex...].first == UInt8(ascii: ">") else { return nil }
     let name = decode(inside).drop { $0 == "/" }.prefix { !$0.isWhitespace && $0 != "/" }.lowercased()
     return htmlElements.contains(name) ? (.tag(name), inside.endIndex + 1) : nil
+  }
+
+  /// A comment is text in which no other element is found.
+  private static func parseComment(at bytes: ArraySlice<UInt8>) -> (kind: Kind, end: Int)? {
+    for index in bytes.indices.dropFirst() {
+      if bytes[index...].starts(with: "-->".utf8) { return (.text, index + 3) }
+      if bytes[index...].starts(with: "<!--".utf8) { break }
+    }
+    return nil
   }
 
   private static func parseLink(at bytes: ArraySlice<UInt8>) -> (label: String, target: String, end: Int)? {
