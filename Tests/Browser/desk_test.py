@@ -75,8 +75,7 @@ class Terminals(Desk):
         self.page.locator("#truth [data-task='web.1']").click()
         self.click("Logs")
         self.prints("web.1.* ready for start up")
-        self.click("worker1")
-        self.click("Drain")
+        self.choose("Actions for worker1", "Drain")
         self.shows("#truth [data-place=worker1]", re.compile("drain.*shutdown"))
 
     def test_output_comes_at_once_and_control_c_ends_it(self):

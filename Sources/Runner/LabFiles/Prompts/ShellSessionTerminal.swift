@@ -24,6 +24,8 @@ package final class ShellSessionTerminal {
   /// Whether `top` is running, so that the key q ends it.
   package var isShowingTop: Bool = false { didSet { notifyOfChange() } }
   package var history: ShellHistory = ShellHistory()
+  /// The end of the output of the last finished command.
+  package private(set) var lastOutputTail: [UInt8] = []
   /// Whether this session runs the commands of an exercise check. Such commands must not inject faults or change the
   /// clock.
   var isReadOnly: Bool = false
@@ -47,6 +49,8 @@ package final class ShellSessionTerminal {
       printed = []
       wasDrawnOn = false
     }
-    return wasDrawnOn || size != nil ? TerminalEmulator.finalText(of: printed) : printed
+    let output = wasDrawnOn || size != nil ? TerminalEmulator.finalText(of: printed) : printed
+    lastOutputTail = Array(output.suffix(4_000))
+    return output
   }
 }

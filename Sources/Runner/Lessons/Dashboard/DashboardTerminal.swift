@@ -192,7 +192,7 @@ final class DashboardTerminal {
     }
     // The output of a step such as `swarmlab clock advance` is not worth showing on another tab.
     let isRoutine = command.isSwarmlabCommand && command.expected.isEmpty && result.status == 0
-    let shownOutput = isRoutine ? [] : result.output.suffix(4_000)
+    let shownOutput = isRoutine ? [] : result.output
     lessonResults.append([
       "command": .string(script.printable),
       "output": .string(String(decoding: shownOutput, as: UTF8.self)),
@@ -203,11 +203,7 @@ final class DashboardTerminal {
 
   private func runLessonCommand(_ command: LabCommand, script: String, timeout: Duration?) -> CommandResult {
     let result = session.runner?.runCommand(command, typedAs: script, timeout: timeout)
-    var lines = result?.actual ?? []
-    // A transcript ends with the exit status, which the terminal does not print.
-    if let status = result?.status, lines.last == "[exit \(status)]" { lines.removeLast() }
-    let output = lines.joined(separator: "\n")
-    return CommandResult(output: Array(output.utf8), status: result?.status, lessonCommand: command)
+    return CommandResult(output: promptSession.console.lastOutputTail, status: result?.status, lessonCommand: command)
   }
 
   private func runTypedLine(_ line: String) {

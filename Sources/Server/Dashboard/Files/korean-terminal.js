@@ -4,7 +4,7 @@ import { addKorean } from './language.js';
 addKorean({
   'Terminals': '터미널',
   'Terminals in the second pane': '두 번째 창의 터미널',
-  'Split': '창 나누기',
+  'Split': '분할',
   'Hide': '숨기기',
   'Files': '파일',
   'Width of the first terminal': '첫 번째 터미널의 너비',
