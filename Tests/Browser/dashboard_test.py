@@ -87,7 +87,7 @@ class Failures(Stage):
         self.assertIn("partition manager1 worker1 |", self.lasting())
 
     def test_the_keyboard_partitions_and_scrubs_and_keeps_its_place(self):
-        for name in ("Partition…", "worker2", "Split"):
+        for name in ("Partition…", "worker2", "Split the network"):
             self.page.get_by_role("button", name=name, exact=True).press("Enter")
         self.shows("#truth [data-side=A]", "worker2")
         node = self.page.get_by_role("button", name="worker2", exact=True)

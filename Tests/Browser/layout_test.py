@@ -17,6 +17,8 @@ class Layout(Stage):
                 expect(elements.first).to_be_visible()
                 for element in elements.all():
                     expect(element, f"{selector} at {width}x{height}").to_be_in_viewport(ratio=0.98)
+            page_size = self.page.locator("html").evaluate("root => [root.scrollWidth, root.scrollHeight]")
+            self.assertEqual(page_size, [width, height])
         self.assert_accessible()
 
     def assert_side_by_side(self, selector):

@@ -152,11 +152,12 @@ export class Board {
   }
 }
 
-// Picks the most spacious density at which the nodes and services need no scrolling.
+// Picks the most spacious density at which the nodes and services need no scrolling. The first must fit everything.
 // Each try costs a layout, so more spacious ones are tried only if `mayExpand`.
 function fitBoard(mayExpand) {
   const board = byId('board');
-  const contentHeight = () => byId('services').offsetTop + byId('services').offsetHeight;
+  const servicesEnd = () => byId('services').offsetTop + byId('services').offsetHeight;
+  const contentHeight = () => board.classList.contains('compact') ? servicesEnd() : board.scrollHeight;
   const fits = () => contentHeight() <= board.clientHeight;
   const first = mayExpand && fits() ? 0 : boardDensities.indexOf(board.className);
   for (const density of boardDensities.slice(first)) {

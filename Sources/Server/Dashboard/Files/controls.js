@@ -151,7 +151,7 @@ export class Controls {
     return [
       el('span', { role: 'status' },
         nodes ? t('One side: {nodes}', { nodes }) : t('Draw a line between the nodes, or select the nodes of one side.')),
-      controlButton(t('Split'), () => this.#partition(board.picked), { class: 'primary' }),
+      controlButton(t('Split the network'), () => this.#partition(board.picked), { class: 'primary' }),
       controlButton(t('Cancel'), () => pick(null), { class: 'quiet' }),
     ];
   }

@@ -14,7 +14,6 @@ const iconPaths = {
   moon: 'M13.5 9.5A5.8 5.8 0 1 1 6.5 2.5a5.2 5.2 0 0 0 7 7z',
   manager: 'M6 2h4v3.5H6zM2 10.5h4V14H2zM10 10.5h4V14h-4zM8 5.5V8M4 10.5V8h8v2.5',
   worker: 'M2.5 3h11v10h-11zM2.5 8h11M5 5.5h.1M5 10.5h.1',
-  fault: 'M9 1.8L3.5 9h4L7 14.2 12.5 7h-4z',
 };
 
 export function icon(name) {

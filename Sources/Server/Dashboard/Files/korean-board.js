@@ -50,7 +50,7 @@ addKorean({
   'actual state': '실제 상태',
   'Heal all': '모두 복구',
   'Partition…': '네트워크 분할…',
-  'Split': '분할',
+  'Split the network': '분할',
   'Cancel': '취소',
   'One side: {nodes}': '한쪽: {nodes}',
   'Draw a line between the nodes, or select the nodes of one side.': '노드 사이에 선을 긋거나 한쪽의 노드를 선택하세요.',

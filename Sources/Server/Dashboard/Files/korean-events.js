@@ -113,6 +113,11 @@ export const koreanEventSentences = {
 
   // Notes on the history
   'Replaying what happened before the dashboard was opened…': '대시보드를 열기 전의 기록을 불러오는 중…',
+  'The history begins with the lab\'s last start.': '기록은 랩을 마지막으로 시작한 때부터입니다.',
+  'The history is too long to keep whole, so its beginning is left out.': '기록이 너무 길어 앞부분을 생략했습니다.',
+  'The journal is damaged, and the history ends there.': '저널이 손상되어 기록이 그 지점에서 끝납니다.',
+  'The journal does not replay exactly, so details may differ from what happened.':
+    '저널이 정확히 재생되지 않아 세부 내용이 실제와 다를 수 있습니다.',
   'Could not load earlier events: {text}.': '이전 이벤트를 불러오지 못했습니다: {text}.',
 };
 

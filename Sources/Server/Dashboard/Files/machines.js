@@ -105,7 +105,7 @@ function actualNodeCard(board, picture, machine) {
     tags: [
       leads && tag('warn', t('★ Leader')), raft?.role === 'candidate' && tag('warn', t('asks for votes')),
       !up && faults.length === 0 && tag('bad', t('off')),
-      up && machine.swarm !== 'active' && tag('muted', t(machine.swarm === 'inactive' ? 'no swarm' : machine.swarm)),
+      up && machine.swarm !== 'active' && tag('muted', machine.swarm === 'inactive' ? t('no swarm') : machine.swarm),
       faults.map(fault => tag('bad', nodeFaultText(fault, id))),
     ],
     controls: board.controls,
@@ -136,15 +136,15 @@ function nodeCardView(board, picture, machine, { classes, tags, controls, note }
   const heading = el('div', { class: 'machine-heading' },
     !isTile && icon(machine.isManager ? 'manager' : 'worker'),
     el('h3', {}, el('button', { class: 'plain', onclick: () => board.choose(id) }, id)), tags,
-    member && member.status !== 'ready' && tag(member.status === 'down' ? 'bad' : 'muted', t(member.status)),
-    member && member.availability !== 'active' && tag('warn', t(member.availability)));
+    member && member.status !== 'ready' && tag(member.status === 'down' ? 'bad' : 'muted', member.status),
+    member && member.availability !== 'active' && tag('warn', member.availability));
   return el('div', {
     class: ['card machine', ...classes, (board.chosen === id || board.picked?.has(id)) && 'chosen'],
     'data-key': id, 'data-place': id, onclick: event => event.target.closest('button') || board.choose(id),
   }, heading, isTile ? nodeTileDots(machine) : [
     controls && menuButton(t('Actions for {node}', { node: id }), () => controls.nodeMenu(machine, picture)),
     el('p', { class: 'muted secondary' },
-      member && `${t(member.role)} · `, picture.witness ? t(member.status) : nodeLoadText(machine)),
+      member && `${t(member.role)} · `, picture.witness ? member.status : nodeLoadText(machine)),
     taskChips(board, machine.tasks, 24, 3), note && el('p', { class: 'muted' }, note),
   ]);
 }
