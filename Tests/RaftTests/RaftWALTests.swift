@@ -42,13 +42,13 @@ import Testing
   }
 
   @Test("a write-ahead log reads back what was written to it") func roundTrip() throws {
-    let (durable, whole) = try RaftWAL.replay(RaftWAL.encodeFile(Self.records), payloadType: TextPayload.self)
+    let (durable, whole) = try RaftWAL.replay([RaftWAL.encodeFile(Self.records)], payloadType: TextPayload.self)
     #expect(whole == RaftWAL.encodeFile(Self.records).count)
     #expect(describe(durable) == describe(sum(Self.records[...])))
     #expect(durable.entries.map(\.text) == ["4/2 \"a\"", "5/3 \"c\""] && durable.commit == 4)
     #expect(durable.snapshot?.payload?.value == TextPayload("state"))
     // A tidied file says the same.
-    let tidy = try RaftWAL.replay(RaftWAL.encodeFile(durable.records), payloadType: TextPayload.self).durable
+    let tidy = try RaftWAL.replay([RaftWAL.encodeFile(durable.records)], payloadType: TextPayload.self).durable
     #expect(describe(tidy) == describe(durable))
   }
 
@@ -60,9 +60,9 @@ import Testing
       let torn = Array(bytes[..<cut])
       let count = ends.lastIndex { $0 <= cut } ?? 0
       if count == 0 {
-        #expect(throws: RaftWAL.ReadError.noOwner) { try RaftWAL.replay(torn, payloadType: TextPayload.self) }
+        #expect(throws: RaftWAL.ReadError.noOwner) { try RaftWAL.replay([torn], payloadType: TextPayload.self) }
       } else {
-        let (durable, whole) = try RaftWAL.replay(torn, payloadType: TextPayload.self)
+        let (durable, whole) = try RaftWAL.replay([torn], payloadType: TextPayload.self)
         #expect(whole == ends[count] && describe(durable) == describe(sum(Self.records[..<count])))
       }
     }
@@ -75,7 +75,7 @@ import Testing
       var rotten = bytes
       rotten[place] ^= 1 << UInt8(place % 8)
       do {
-        let (durable, whole) = try RaftWAL.replay(rotten, payloadType: TextPayload.self)
+        let (durable, whole) = try RaftWAL.replay([rotten], payloadType: TextPayload.self)
         #expect(place >= last && whole == last && describe(durable) == describe(sum(Self.records.dropLast()[...])))
       } catch { #expect(error != .noOwner) }
     }
@@ -91,19 +91,21 @@ import Testing
   @Test("a write-ahead log with another version, wrong magic bytes or a gap is rejected") func refusals() {
     var bytes = RaftWAL.encodeFile(Self.records)
     bytes[4] = 2
-    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.replay(bytes, payloadType: TextPayload.self) }
+    #expect(throws: RaftWAL.ReadError.notAWAL) { try RaftWAL.replay([bytes], payloadType: TextPayload.self) }
     #expect(throws: RaftWAL.ReadError.notAWAL) {
-      try RaftWAL.replay(Array("hello".utf8), payloadType: TextPayload.self)
+      try RaftWAL.replay([Array("hello".utf8)], payloadType: TextPayload.self)
     }
     let gap = RaftWAL.encodeFile([Record.owner(7), .entry(Entry(2, 1))])
-    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) { try RaftWAL.replay(gap, payloadType: TextPayload.self) }
+    #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) {
+      try RaftWAL.replay([gap], payloadType: TextPayload.self)
+    }
     let stranger = RaftWAL.encodeFile([Record.owner(7), .owner(8)])
     #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 19)) {
-      try RaftWAL.replay(stranger, payloadType: TextPayload.self)
+      try RaftWAL.replay([stranger], payloadType: TextPayload.self)
     }
     let orphan = RaftWAL.encodeFile([Record.entry(Entry(1, 1))])
     #expect(throws: RaftWAL.ReadError.outOfOrder(offset: 5)) {
-      try RaftWAL.replay(orphan, payloadType: TextPayload.self)
+      try RaftWAL.replay([orphan], payloadType: TextPayload.self)
     }
   }
 
@@ -136,7 +138,7 @@ import Testing
       ], owner: 9)
     var file = RaftWAL.encodeFile(durable.records)
     RaftWAL.append(durable.forceNewCluster(payload: Shared(TextPayload("me")), size: 2), to: &file)
-    let read = try RaftWAL.replay(file, payloadType: TextPayload.self).durable
+    let read = try RaftWAL.replay([file], payloadType: TextPayload.self).durable
     #expect(describe(read) == describe(durable) && read.commit == 7)
     #expect(read.entries.dropFirst(4).map(\.text) == ["5/2 add m9", "6/2 remove m3", "7/2 remove m5"])
     var rng = SeededRNG(seed: 1, label: "x")

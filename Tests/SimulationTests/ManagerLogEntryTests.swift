@@ -1,3 +1,4 @@
+import Raft
 import SimBase
 import SwarmModel
 import SwarmNode
@@ -24,6 +25,22 @@ import Testing
     #expect(isOnlyReference)
     #expect(decoded.value.slot == 7)
     #expect(stored.archived() == proposed.archived())
+  }
+
+  @Test("a log that is stored in chunks replays, up to an entry that lost its last chunks")
+  func replaysChunks() throws {
+    let payload = ManagerLogEntry(changes: Array(repeating: .putTask(Shared(SwarmTask())), count: 50))
+    let entry = RaftEntry(term: 1, index: 1, kind: .normal, size: payload.size, payload: Shared(payload))
+    var rng = SeededRNG(seed: 1, label: "test")
+    let start = RaftWAL.encodeFile([RaftWALRecord<ManagerLogEntry>.owner(RaftID(drawnFrom: &rng))])
+    let chunks = RaftWAL.encodedChunks(of: [.entry(entry)])
+    #expect(chunks.count > 1)
+
+    for count in 0...chunks.count {
+      let log = try RaftWAL.replay([start] + chunks.prefix(count), payloadType: ManagerLogEntry.self).durable
+      let expected = count == chunks.count ? [payload.archived()] : []
+      #expect(log.entries.compactMap { $0.payload?.value.archived() } == expected)
+    }
   }
 
   @Test("an entry whose changes cannot be decoded is refused when it is read")

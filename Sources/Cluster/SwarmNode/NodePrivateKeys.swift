@@ -125,8 +125,6 @@ extension SwarmNode {
   func encryptRecord(_ record: [UInt8]) -> [UInt8] { swarm?.secrets.encryptRecord(record) ?? record }
 
   func readWAL() -> RaftPersistedState<ManagerLogEntry>? {
-    let bytes = readDecryptedWALRecords().flatMap { $0 }
-    if bytes.isEmpty { return nil }
-    return try? RaftWAL.replay(bytes, payloadType: ManagerLogEntry.self).durable
+    try? RaftWAL.replay(readDecryptedWALRecords(), payloadType: ManagerLogEntry.self).durable
   }
 }

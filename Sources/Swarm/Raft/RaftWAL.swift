@@ -64,33 +64,42 @@ public enum RaftWAL {
 
   /// Replays a write-ahead log file, and returns the resulting state and the length in bytes of the file's intact part.
   /// If a crash left a partial last record, the caller must truncate the file to that length before appending.
+  ///
+  /// The file is given whole, or in the chunks in which it was encoded. Large payloads then share the chunks' storage.
   public static func replay<Payload: Archivable>(
-    _ bytes: [UInt8], payloadType payload: Payload.Type = Payload.self
+    _ chunks: [[UInt8]], payloadType payload: Payload.Type = Payload.self
   ) throws(ReadError) -> (durable: RaftPersistedState<Payload>, wholeBytes: Int) {
-    if bytes.count < magic.count && magic.starts(with: bytes) { throw .noOwner }
-    guard bytes.starts(with: magic) else { throw .notAWAL }
+    var reader = ChunkReader(chunks)
+    let start = reader.read(magic.count).flatMap { $0 }
+    guard start == magic else { throw magic.starts(with: start) ? .noOwner : .notAWAL }
     var durable: RaftPersistedState<Payload>?
     var offset = magic.count
-    while bytes.count - offset >= headSize {
-      let length = readUInt32(from: bytes, at: offset)
-      guard readUInt32(from: bytes, at: offset + 4) == ~length else { throw .corrupt(offset: offset) }
-      let start = offset + headSize
-      if bytes.count - start < Int(length) { break }
-      let end = start + Int(length)
-      let body = Array(bytes[start..<end])
-      guard readUInt32(from: bytes, at: offset + 8) == checksum(ofChunks: [body]),
-        let record = RaftWALRecord<Payload>(archived: body)
+    while reader.remainingCount >= headSize {
+      let head = reader.read(headSize).flatMap { $0 }
+      let length = readUInt32(from: head, at: 0)
+      guard readUInt32(from: head, at: 4) == ~length else { throw .corrupt(offset: offset) }
+      if reader.remainingCount < Int(length) { break }
+      let body = reader.read(Int(length))
+      guard readUInt32(from: head, at: 8) == checksum(ofChunks: body),
+        let record: RaftWALRecord<Payload> = decodeRecord(body)
       else {
         // The last record's bytes may have reached the disk in part and out of order.
-        if end == bytes.count { break }
+        if reader.remainingCount == 0 { break }
         throw .corrupt(offset: offset)
       }
       if case .owner(let id) = record, durable == nil { durable = RaftPersistedState(owner: id) }
       guard durable?.tryApplyRecord(record) == true else { throw .outOfOrder(offset: offset) }
-      offset = end
+      offset += headSize + Int(length)
     }
     guard let durable else { throw .noOwner }
     return (durable, offset)
+  }
+
+  private static func decodeRecord<Payload: Archivable>(_ body: [[UInt8]]) -> RaftWALRecord<Payload>? {
+    var record = RaftWALRecord<Payload>()
+    var archive = Archive(readingPieces: body)
+    archive.field(&record)
+    return archive.isValid && archive.isAtEnd ? record : nil
   }
 
   private static func readUInt32(from bytes: [UInt8], at offset: Int) -> UInt32 {
@@ -100,5 +109,35 @@ public enum RaftWAL {
   private static func checksum(ofChunks body: [[UInt8]]) -> UInt32 {
     let hash = body.reduce(FNV.start) { FNV.hash($1, continuingFrom: $0) }
     return UInt32(truncatingIfNeeded: hash ^ hash >> 32)
+  }
+}
+
+/// Reads a file that is stored in chunks, without joining them.
+private struct ChunkReader {
+  private var chunks: ArraySlice<[UInt8]>
+  private var offsetInChunk: Int = 0
+  private(set) var remainingCount: Int
+
+  init(_ chunks: [[UInt8]]) {
+    self.chunks = chunks[...]
+    remainingCount = chunks.reduce(0) { $0 + $1.count }
+  }
+
+  /// Returns the next `count` bytes, or all that remain. A chunk that is read whole is not copied.
+  mutating func read(_ count: Int) -> [[UInt8]] {
+    var pieces: [[UInt8]] = []
+    var missing = count
+    while missing > 0, let chunk = chunks.first {
+      let piece = chunk[offsetInChunk...].prefix(missing)
+      pieces.append(piece.count == chunk.count ? chunk : Array(piece))
+      missing -= piece.count
+      remainingCount -= piece.count
+      offsetInChunk += piece.count
+      if offsetInChunk == chunk.count {
+        chunks.removeFirst()
+        offsetInChunk = 0
+      }
+    }
+    return pieces
   }
 }

@@ -132,7 +132,7 @@ struct ScriptedRaftCluster {
 
   /// Gives the member a log after the first snapshot whose entries have these terms, and restarts it in the last one.
   private mutating func rewriteLog(_ id: RaftID, _ terms: [UInt64]) {
-    guard let durable = try? RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self).durable else {
+    guard let durable = try? RaftWAL.replay([members[existing: id].file], payloadType: TextPayload.self).durable else {
       return
     }
     var records: [RaftWALRecord<TextPayload>] = durable.snapshot.map { [.owner(id), .snapshot($0)] } ?? []
@@ -144,7 +144,7 @@ struct ScriptedRaftCluster {
 
   private mutating func restart(_ id: RaftID) {
     do {
-      let (durable, whole) = try RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self)
+      let (durable, whole) = try RaftWAL.replay([members[existing: id].file], payloadType: TextPayload.self)
       members.update(id) {
         $0.file.removeSubrange(whole...)
         $0.node = Node(restarting: durable, config: config, at: .zero, rng: &rng)
@@ -154,7 +154,7 @@ struct ScriptedRaftCluster {
   }
 
   private mutating func forceNewCluster(_ id: RaftID) {
-    guard var durable = try? RaftWAL.replay(members[existing: id].file, payloadType: TextPayload.self).durable else {
+    guard var durable = try? RaftWAL.replay([members[existing: id].file], payloadType: TextPayload.self).durable else {
       return
     }
     let records = durable.forceNewCluster(payload: Shared(TextPayload(name(id))), size: 10)

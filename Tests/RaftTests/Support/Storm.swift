@@ -144,7 +144,7 @@ struct Storm {
   mutating func start(_ place: Int) {
     if seats[place].isRemoved || seats[place].node != nil { return }
     do {
-      let (durable, whole) = try RaftWAL.replay(seats[place].file, payloadType: Op.self)
+      let (durable, whole) = try RaftWAL.replay([seats[place].file], payloadType: Op.self)
       if whole < seats[place].file.count { counts.tornFiles += 1 }
       seats[place].file.removeSubrange(whole...)
       invariants.demand(
@@ -361,7 +361,7 @@ struct Storm {
     if seats[place].node?.tryCompactLog(to: snapshot) == true { counts.compactions += 1 }
     // Half of the disks are tidied up: a new file that says the same.
     if rng.randomBool(numerator: 1, denominator: 2),
-      let durable = try? RaftWAL.replay(seats[place].file, payloadType: Op.self).durable
+      let durable = try? RaftWAL.replay([seats[place].file], payloadType: Op.self).durable
     {
       seats[place].file = RaftWAL.encodeFile(durable.records)
     }
@@ -497,7 +497,7 @@ struct Storm {
     }
     guard let best else { return }
     for place in seats.indices { if place == best { stop(place) } else { retire(place) } }
-    guard var durable = try? RaftWAL.replay(seats[best].file, payloadType: Op.self).durable else { return }
+    guard var durable = try? RaftWAL.replay([seats[best].file], payloadType: Op.self).durable else { return }
     let records = durable.forceNewCluster(payload: Shared(Op(seats[best].id.raw)), size: 10)
     RaftWAL.append(records, to: &seats[best].file)
     invariants = RaftSafetyChecker()
