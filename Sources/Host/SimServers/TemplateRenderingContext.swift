@@ -98,7 +98,7 @@ struct TemplateRenderingContext {
   private func pathParameterOrCallResult(_ name: String) -> [UInt8]? { results.last { $0.name == name }?.bytes }
 
   /// A unique request ID of sixteen hexadecimal digits. It simulates the ID that a real server generates randomly.
-  private var requestID: String {
+  var requestID: String {
     var hash = FNV.hash(programEnvironment.hostname)
     for word in [UInt64(number), UInt64(bitPattern: now.nanoseconds)] {
       hash = (hash ^ word) &* 0x9E37_79B9_7F4A_7C15

@@ -202,8 +202,10 @@ struct WebServer: Sendable {
       }
       // The result of a call depends on the data of another service.
       if !route.calls.isEmpty { answerRevision += 1 }
+      // The ID depends on the time, and must be the same in the calls and in the later response.
+      let id = TemplateVariable(name: "id", bytes: Array(requestContext.requestID.utf8))
       exchanges[socket] = PendingRequest(
-        request: request, route: route, results: parts, number: requestContext.number,
+        request: request, route: route, results: [id] + parts, number: requestContext.number,
         delayEndTime: pause > .zero ? now + pause : nil)
       if pause > .zero {
         scheduleTimer(for: socket, at: now + pause)
