@@ -18,11 +18,9 @@ class Lessons(desk_test.Desk):
         """Starts steps.lab.md in a folder with its picture, a translation and a second lesson."""
         folder = pathlib.Path(tempfile.mkdtemp())
         self.addCleanup(shutil.rmtree, folder)
-        text = (ROOT / "Tests/Browser/steps.lab.md").read_text()
-        (folder / "steps.lab.md").write_text(text)
+        shutil.copytree(ROOT / "Tests/Browser/lesson", folder, dirs_exist_ok=True)
+        text = (folder / "steps.lab.md").read_text()
         (folder / "steps.ko.lab.md").write_text(text.replace("Count the replicas.", "레플리카를\n세어 보세요."))
-        (folder / "next.lab.md").write_text(text.replace("A shop without tasks", "Another shop"))
-        (folder / "plan.svg").write_text('<svg xmlns="http://www.w3.org/2000/svg" width="40" height="20"/>')
         self.up("--lab", str(folder / "steps.lab.md"), "--speed", "20")
         self.frames = []
         page = self.new_page(self.address.rsplit("/", 2)[0], viewport=LAPTOP, reduced_motion="reduce")
@@ -133,10 +131,9 @@ class Lessons(desk_test.Desk):
         self.click("1. Look")
         page.get_by_role("link", name="another lesson").click()
         self.shows(".lesson-title", "Another shop")
-        page.get_by_label("None", exact=True).check()
-        self.click("Answer")
-        self.click("Run on laptop, manager1")
-        self.prints("0/0")
+        self.click("Run on laptop")
+        self.prints("other-shop")
+        self.shows(".lesson-caption", "example output")
         self.click("Lessons")
         expect(page.locator("#lessons h3")).to_have_text(["Lessons", "Challenges", "Tutorials"])
         self.assert_accessible()
@@ -177,7 +174,7 @@ class Lessons(desk_test.Desk):
         expect(self.page.locator(".lesson-notices")).to_be_empty()
 
     def test_a_student_catches_up_and_the_teacher_sees_the_check_and_the_unfolded_solution(self):
-        room = Classroom(os.environ["SWARMLAB"], "--lab", str(ROOT / "Tests/Browser/steps.lab.md"))
+        room = Classroom(os.environ["SWARMLAB"], "--lab", str(ROOT / "Tests/Browser/lesson/steps.lab.md"))
         self.addCleanup(room.remove)
         student = room.join("Ada")
         self.new_page(room.join_url.partition("/join/")[0], viewport=LAPTOP).goto(student.url)

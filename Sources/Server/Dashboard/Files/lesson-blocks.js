@@ -15,8 +15,10 @@ export function commandBlockView(part, context) {
     showsOutput && expected.some(Boolean) && authorOutputView(expected.join('\n')),
   ]);
   const places = [...new Set(part.commands.map(command => command.place))].join(', ');
+  const hasOutput = showsOutput && part.commands.some(command => command.expected.some(Boolean));
+  const caption = hasOutput ? t('{places} · with example output', { places }) : places;
   return runnableBlockView(part, context, {
-    verb: t('Run'), label: t('Run on {places}', { places }), caption: places, content: commands,
+    verb: t('Run'), label: t('Run on {places}', { places }), caption, content: commands,
   });
 }
 

@@ -9,7 +9,7 @@ import { requestJSON } from './request.js';
 
 // A lesson's group is the first digit of its three-digit number.
 const lessonGroups = [
-  { digit: undefined, title: 'From your teacher', description: 'Written for this class.' },
+  { digit: undefined, title: 'Class lessons', description: 'Written for this class.' },
   { digit: '1', title: 'Lessons', description: 'One idea each: predict, run, then solve.' },
   { digit: '2', title: 'Challenges', description: 'This swarm is broken. Repair it.' },
   { digit: '0', title: 'Tutorials', description: 'Build a swarm from the first command.' },

@@ -204,8 +204,8 @@ export class LessonView {
       }, t('Back')),
       next && el('button', {
         class: ['lesson-next', !isWaiting && lesson.isStepDone(step) && 'primary'], disabled: isWaiting && '',
-        onclick: () => this.#showStep(next.number),
-      }, t('Next: {title}', next)),
+        'aria-label': t('Next: {title}', next), onclick: () => this.#showStep(next.number),
+      }, next.title.includes(':') ? `${next.title} →` : t('Next: {title}', next)),
       !next && counts.total > 0 && el('span', { class: ['tag', counts.solved === counts.total && 'good'] },
         t('{solved} of {total} exercises solved', counts)),
     ];
