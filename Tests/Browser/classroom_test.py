@@ -68,7 +68,7 @@ class Class(desk_test.Desk):
                 self.assertIn("Done", self.finish(self.page.locator(".lesson-block").nth(number)))
             self.click("2. Exercise: a home for the database")
             self.click("Check home-for-db")
-            self.shows(".lesson-exercise", "Not yet")
+            self.shows(".lesson-exercise", "db does not run on worker1")
             self.review("lesson")
         exercise = minji.locator(".lesson-exercise")
         exercise.get_by_text("Solution", exact=True).click()

@@ -25,9 +25,18 @@ package struct ClassroomLessonCatalog: Sendable {
     self.folder = folder
     self.read = read
     self.plan = plan
-    lessons = try BuiltInLabs.lessons.compactMap(Lesson.init(builtIn:)).map { try ClassroomLesson($0, plan: plan($0)) }
-    for path in paths { try load(path) }
+    for path in paths {
+      fingerprints[path] = FileChangeFingerprint(path)?.description ?? ""
+      try load(path)
+    }
     warnings = reloadChangedFiles()
+  }
+
+  /// Adds the built-in lessons whose names are still free. Parsing them takes time, so only the server does it.
+  mutating func addBuiltInLessons() throws {
+    let taken = Set(lessons.map(\.lesson.id))
+    let builtIn = BuiltInLabs.lessons.filter { !taken.contains($0) }.compactMap(Lesson.init(builtIn:))
+    for lesson in builtIn { lessons.append(try ClassroomLesson(lesson, plan: plan(lesson))) }
   }
 
   /// Validates a lesson and offers it, together with its translation. It replaces a built-in lesson of its name.
@@ -42,7 +51,7 @@ package struct ClassroomLessonCatalog: Sendable {
     }
     try offer(lesson)
     if !chosenPaths.contains(lesson.path) { chosenPaths.append(lesson.path) }
-    if let translation = lesson.translation, translation.path.hasPrefix("/") { try offer(translation) }
+    if lesson.path.hasPrefix("/"), let translation = lesson.translation { try offer(translation) }
     let order = chosenPaths
     lessons.sort { order.firstIndex(of: $0.lesson.path) ?? .max < order.firstIndex(of: $1.lesson.path) ?? .max }
     return lesson

@@ -28,6 +28,8 @@ package struct ClassroomServerProcess {
   /// Call it before the process has started any other thread.
   package func run(holding hold: LabLock, onReady ready: () throws -> Void) throws {
     let record = try PersistedClassroomState(reading: folder)
+    var catalog = catalog
+    try catalog.addBuiltInLessons()
     try folder.labs.createDirectories()
     configureEnvironmentAndSignals()
     var signals = sigset_t()
