@@ -79,7 +79,8 @@ import Testing
        "finish": {"text": "end.md"}, "assets": {"host01": [{"file": "*.txt", "target": "~/"}]}}}
       """,
       "assets/a.txt": "> $HOME\nEOF\n```\n", "assets/b.txt": "it's",
-      "back.sh": "#!/bin/bash\nset -e\ncd /tmp\ngit pull\ndocker swarm init\n", "front.sh": "NAME=web",
+      "back.sh": "#!/bin/bash\nset -e\ncd /tmp\ngit pull\ntrue; podman ps; systemctl stop docker\ndocker swarm init\n",
+      "front.sh": "NAME=web",
       "1.md": """
       Count with `cat a.txt b.txt | wc -c`{{exec}}, and try `echo $NAME`{{copy}}.
 

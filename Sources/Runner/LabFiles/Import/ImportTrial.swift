@@ -13,6 +13,8 @@ struct ImportTrial {
   private var previousIndex: Int?
   /// The nodes whose next commands the text means to be typed inside a container.
   private var nodesInContainer: Set<Int> = []
+  /// Whether a script that is left out has stopped an engine. The later commands then wait for the next trial.
+  private var hasBrokenEngine = false
 
   init(_ lesson: ImportedLesson, on runner: LabRunner) {
     self.lesson = lesson
@@ -23,7 +25,7 @@ struct ImportTrial {
     let blocks = lesson.blocks
     for isSetup in [true, false] {
       for case (let index, .command(var command)) in blocks.enumerated()
-      where !command.isLeftOut && (command.role == .setup) == isSetup {
+      where !hasBrokenEngine && !command.isLeftOut && (command.role == .setup) == isSetup {
         if let reason = reasonToLeaveOut(&command) {
           lesson.leaveOut(&command, because: reason)
         } else if case .check = command.role {
@@ -52,6 +54,8 @@ struct ImportTrial {
       let reason = "a lab's commands cannot use \(program)"
       // A script that went on without the program may have done work that later commands need.
       guard result.status == 0, !command.script.hasPrefix(program) else { return reason }
+      hasBrokenEngine = run("docker version", at: machine(of: command)).status != 0
+      if hasBrokenEngine { return reason + ", and the script leaves Docker stopped" }
       failures.append((command, reason))
     }
     guard let status = result.status else {

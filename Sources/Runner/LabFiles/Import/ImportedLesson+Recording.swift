@@ -6,7 +6,7 @@ extension ImportedLesson {
   package typealias BackendFactory = (LabDocument, _ seed: UInt64) throws -> any ClusterBackend
 
   /// A command that is left out may have had effects in its trial, so trials repeat until nothing changes.
-  private static let maximumTrialCount = 4
+  private static let maximumTrialCount = 6
 
   /// Runs the lesson on simulated clusters, and returns its lab file with the output of each command. Returns nil if
   /// no command is left to run.
