@@ -98,12 +98,21 @@ export function trafficViews(flights, layout, positions, { picture, isMotionRedu
     }));
     if (isLost && (isMotionReduced || travelled === 1)) markers.push(trafficMarker('lost', translateTo(pointAt(reach))));
     if (travelled === 1) continue;
-    const point = pointAt(reach * travelled);
-    const ahead = pointAt(reach * travelled + 0.01);
-    const degrees = kind === 'request' ? Math.atan2(ahead.y - point.y, ahead.x - point.x) * 180 / Math.PI : 0;
-    markers.push(trafficMarker(kind, `${translateTo(point)} rotate(${degrees.toFixed(0)})`));
+    if (ballotLabels[kind] && !isLost) {
+      markers.unshift(el('path', { 'data-kind': kind, fill: 'currentcolor', d: markerShapes.request, transform: headingAlong(pointAt, 0.97) }));
+    }
+    const part = reach * travelled;
+    markers.push(trafficMarker(kind, kind === 'request' ? headingAlong(pointAt, part) : translateTo(pointAt(part))));
   }
   return { trails: [...trails.values()], markers };
+}
+
+// Returns the transform that puts an arrowhead on a curve and points it forwards.
+function headingAlong(pointAt, share) {
+  const point = pointAt(share);
+  const ahead = pointAt(share + 0.01);
+  const degrees = Math.atan2(ahead.y - point.y, ahead.x - point.x) * 180 / Math.PI;
+  return `${translateTo(point)} rotate(${degrees.toFixed(0)})`;
 }
 
 // Returns the share of a curve that lies before the wall. A link that is cut without a wall ends halfway.
