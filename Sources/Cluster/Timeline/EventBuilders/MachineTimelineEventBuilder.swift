@@ -17,7 +17,7 @@ struct MachineTimelineEventBuilder {
   func makeEvents(from old: NodeStatusSnapshot, to new: NodeStatusSnapshot) -> [TimelineEvent] {
     var result: [TimelineEvent] = []
     if old.isUp, !new.isUp, !world.faults.isKeptDownByFault(host) {
-      result.append(TimelineEvent(.failure, "\(name) is switched off.", keys: [.init(.off, name)]))
+      result.append(TimelineEvent(.failure, "Docker stops on \(name).", keys: [.init(.off, name)]))
     }
     if old.state == .active, new.state == .inactive, new.isUp {
       result.append(TimelineEvent(.news, "\(name) leaves the swarm.", keys: [.init(.off, name)]))

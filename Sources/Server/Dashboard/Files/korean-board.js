@@ -37,7 +37,7 @@ addKorean({
   // Toolbar
   'No swarm yet': '아직 스웜이 없습니다',
   '{node} is the leader, term {term}': '리더는 {node}, 임기 {term}',
-  'No working leader: an election is due': '동작하는 리더 없음: 곧 선거가 열립니다',
+  'No working leader': '동작하는 리더 없음',
   'No quorum: no manager is running': '쿼럼 없음: 실행 중인 매니저가 없습니다',
   'No quorum: {count} managers must reach each other': '쿼럼 없음: 매니저 {count}대가 서로 통신해야 합니다',
   'In fact: {summary}': '실제: {summary}',

@@ -53,7 +53,7 @@ export const koreanEventSentences = {
   '{node} follows {leader} in term {term}.': '{node} 노드가 임기 {term}에서 {leader} 노드를 따릅니다.',
 
   // Nodes
-  '{node} is switched off.': '{node} 노드가 꺼집니다.',
+  'Docker stops on {node}.': '{node}에서 Docker가 중지됩니다.',
   '{node} leaves the swarm.': '{node} 노드가 스웜을 떠납니다.',
   '{node} is locked, and waits for docker swarm unlock.':
     '{node} 노드가 잠겨 있어 docker swarm unlock을 기다립니다.',

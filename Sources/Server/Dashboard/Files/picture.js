@@ -69,7 +69,7 @@ export class Picture {
     if (leader && hasQuorum(leader)) {
       return ['good', t('{node} is the leader, term {term}', { node: leader.id, term: leader.raft.term })];
     }
-    if (managers.some(hasQuorum)) return ['warn', t('No working leader: an election is due')];
+    if (managers.some(hasQuorum)) return ['warn', t('No working leader')];
     if (!managers.some(isAwake)) return ['bad', t('No quorum: no manager is running')];
     return ['bad', t('No quorum: {count} managers must reach each other', { count: need })];
   }
