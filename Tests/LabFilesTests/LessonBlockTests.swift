@@ -76,17 +76,25 @@ import Testing
   @Test(
     "an invalid block is refused with its reason",
     arguments: [
-      ("quiz\nWhy?", "needs 2 to 26 options"), ("quiz\n- [x] a\n- [ ] b", "no question"),
+      ("quiz\nWhy?\n- [x] a", "needs 2 to 26 options"), ("quiz\n- [x] a\n- [ ] b", "no question"),
       ("quiz\nWhy?\n- [ ] a\n- [ ] b", "no option is marked"), ("predict\nWhy?\n- [x] a\n- [x] b", "one right option"),
       ("quiz\nWhy?\n- [x] a\nHow?\n- [ ] b", "keep the options together"),
       ("predict a\nWhy?\n```\n```predict a\nHow?", "two questions named a"),
-      ("hint\nLook.", "name of its check"), ("hint a\nLook.", "no check named a"),
+      ("hint a\nLook.", "no check named a"),
       ("setup\ndocker ps\n$ true", "begins with a prompt"),
       ("console\n$ true\n```\n```setup\n$ true", "must come before"),
     ])
   func refusal(block: String, reason: String) {
     let error = #expect(throws: LabFileError.self) { try LabDocument("```\(block)\n```\n") }
     #expect(error?.message.includes(reason) == true)
+  }
+
+  @Test("a block that only has the label of a lesson block stays text, with a warning", arguments: ["hint", "quiz", "setup"])
+  func labelledText(kind: String) throws {
+    let document = try LabDocument("```\(kind)\nInstall Docker first.\n```\n")
+    #expect(document.prose.starts(with: [1, 2, 3]))
+    let warnings = MarkdownLinter(document, file: "a.lab.md") { _ in nil }.warnings
+    #expect(warnings.first?.hasPrefix("a.lab.md:1: warning: this \(kind) block will be shown as text") == true)
   }
 
   @Test("the set-up runs, and is neither counted nor blessed") func setup() throws {

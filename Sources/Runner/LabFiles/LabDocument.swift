@@ -41,6 +41,8 @@ public struct LabDocument: Sendable, Equatable {
   public var hints: [ExerciseHint] = []
   /// The 1-based numbers of the lines that hold the Markdown of questions and hints.
   var questionAndHintLines: [Int] = []
+  /// Probable mistakes that do not make the file invalid.
+  var warnings: [LabFileError] = []
 
   /// The exercise checks of the lab file, in file order.
   public var checks: [ExerciseCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }

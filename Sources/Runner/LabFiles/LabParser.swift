@@ -220,6 +220,12 @@ struct LabParser {
     let range = start..<at
     at += 1
     let inside = Array(lines[range])
+    if let missing = missingSyntax(of: fence, in: range) {
+      document.prose += first + 1...at
+      let message = "this \(fence.kind) block will be shown as text: it needs \(missing)"
+      document.warnings.append(LabFileError(line: first + 1, message))
+      return
+    }
     switch fence.kind {
     case "console": document.items += parseCommands(in: range).map(RunnableLabItem.command)
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
@@ -231,9 +237,6 @@ struct LabParser {
       document.questionAndHintLines += range.map { $0 + 1 }
     case "hint":
       let text = inside.joinedWithoutOuterBlankLines
-      if fence.argument.isEmpty {
-        throw LabFileError(line: first + 1, "a hint block needs the name of its check: ```hint NAME")
-      }
       if text.isEmpty { throw LabFileError(line: first + 1, "this hint has no text") }
       document.hints.append(ExerciseHint(line: first + 1, exercise: fence.argument, text: text))
       document.questionAndHintLines += range.map { $0 + 1 }
@@ -253,6 +256,18 @@ struct LabParser {
       }
       document.items.append(fence.kind == "solution" ? .solution(script) : .wrong(script))
     default: document.prose += first + 1...at
+    }
+  }
+
+  /// Returns what a `hint`, `quiz` or `setup` block lacks to be more than text. Such a block is not an error, because
+  /// files for earlier releases may use these words to label ordinary code blocks.
+  private func missingSyntax(of fence: CodeFence, in range: Range<Int>) -> String? {
+    switch fence.kind {
+    case "hint" where fence.argument.isEmpty: "the name of its check, as in ```hint NAME"
+    case "quiz" where lines[range].allSatisfy({ LabQuestion.Option(parsing: $0) == nil }):
+      "options, such as `- [ ] No` and `- [x] Yes`"
+    case "setup" where parseCommands(in: range).isEmpty: "commands with a prompt, such as `$ docker ps`"
+    default: nil
     }
   }
 

@@ -88,7 +88,7 @@ extension LabQuestion {
 
 extension LabQuestion.Option {
   /// Parses an item of a Markdown task list, such as `- [x] No`. Returns nil for any other line.
-  fileprivate init?(parsing line: String) {
+  init?(parsing line: String) {
     let item = line.trimmed()
     guard let bullet = item.first, "-*+".contains(bullet) else { return nil }
     let rest = item.dropFirst().trimmed()

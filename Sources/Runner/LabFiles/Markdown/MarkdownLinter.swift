@@ -5,6 +5,8 @@ import SimBase
 package struct MarkdownLinter {
   /// The HTML elements that the dashboard renders.
   static let renderedTags: Set<String> = ["details", "summary", "br", "kbd"]
+  /// The HTML elements that the dashboard also renders, although Markdown has its own syntax for them.
+  private static let styleTags: Set<String> = ["b", "strong", "i", "em", "code"]
 
   private let document: LabDocument
   private let file: String
@@ -19,16 +21,17 @@ package struct MarkdownLinter {
 
   /// One line for each problem, with its file and line.
   package var warnings: [String] {
-    document.inlineElements.compactMap { line, element in
-      problem(with: element).map { "\(file):\(line): warning: \($0)".printable }
+    let problems: [LabFileError] = document.inlineElements.compactMap { line, element in
+      problem(with: element).map { LabFileError(line: line, $0) }
     }
+    return (document.warnings + problems).map { "\(file):\($0.line): warning: \($0.message)".printable }
   }
 
   private func problem(with element: InlineElement) -> String? {
     switch element.kind {
     case .text, .code: return nil
     case .tag(let name):
-      if Self.renderedTags.contains(name) || element.source.hasPrefix("</") { return nil }
+      if Self.renderedTags.union(Self.styleTags).contains(name) || element.source.hasPrefix("</") { return nil }
       return "the HTML tag <\(name)> will be shown as text: write Markdown instead"
     case .picture(_, let target):
       do { _ = try LabPicture(target: target, inFolder: folder) } catch {
