@@ -370,3 +370,9 @@ class Teaching(ClassTest):
         visit(ada, "80/age")
         visit(ada, "80/expire")
         self.assertEqual(visit(ada, "80/only/x"), "[]")
+
+        # A removed student leaves neither cookies nor commands behind.
+        root = pathlib.Path(self.room.root)
+        self.assertLessEqual({"commands", "cookies"}, {path.name for path in root.rglob("student1/*")})
+        self.room.teacher("remove", {"student": 1})
+        self.assertEqual([path for name in ("commands", "cookies") for path in root.rglob("student1/" + name)], [])

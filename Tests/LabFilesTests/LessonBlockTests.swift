@@ -89,7 +89,9 @@ import Testing
     #expect(error?.message.includes(reason) == true)
   }
 
-  @Test("a block that only has the label of a lesson block stays text, with a warning", arguments: ["hint", "quiz", "setup"])
+  @Test(
+    "a block that only has the label of a lesson block stays text, with a warning",
+    arguments: ["hint", "quiz", "setup"])
   func labelledText(kind: String) throws {
     let document = try LabDocument("```\(kind)\nInstall Docker first.\n```\n")
     #expect(document.prose.starts(with: [1, 2, 3]))

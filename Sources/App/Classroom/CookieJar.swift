@@ -28,7 +28,7 @@ struct CookieJar {
   private var cookies: [Cookie]
 
   init(of folder: LabFolder, now: Timestamp) {
-    filePath = folder.absolutePath + "/cookies"
+    filePath = folder.studentCookiesPath
     self.now = now
     let stored = (try? JSON.parse(Files.read(filePath)))?.array ?? []
     cookies = stored.map {

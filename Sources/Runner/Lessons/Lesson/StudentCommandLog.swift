@@ -11,7 +11,7 @@ import SimBase
 /// They are kept apart from `StudentResults`, which is parsed and checksummed as a whole at each use.
 package struct StudentCommandLog {
   private let folder: LabFolder
-  private var path: String { folder.absolutePath + "/commands" }
+  private var path: String { folder.studentCommandsPath }
 
   private static let capacity: Int = 12
   private static let newline: UInt8 = UInt8(ascii: "\n")

@@ -134,6 +134,10 @@ public struct LabFolder: Sendable {
   public var lessonPath: String { path + "/book" }
   /// The file that is locked while a process runs the lesson's set-up, or moves the lab to one of its steps.
   package var lessonLockPath: String { lessonPath + ".lock" }
+  /// The file with a student's last commands, which the teacher sees.
+  package var studentCommandsPath: String { path + "/commands" }
+  /// The file with the cookies that a student's services have set through port links.
+  package var studentCookiesPath: String { path + "/cookies" }
   /// The path of the file that stores the lesson's progress and the state (files and variables) of the dashboard's
   /// terminals.
   public var progressPath: String { path + "/desk" }
@@ -193,7 +197,7 @@ public struct LabFolder: Sendable {
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath,
-      lessonPath, lessonLockPath,
+      lessonPath, lessonLockPath, studentCommandsPath, studentCookiesPath,
       progressPath, mountsPath, socketsPointerPath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
     ]
   }
