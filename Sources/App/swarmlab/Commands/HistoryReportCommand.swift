@@ -15,6 +15,7 @@ import SimBase
 struct HistoryReportCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "report", abstract: "Write a lab's history as one HTML file with a timeline.",
+    usage: "swarmlab report [<options>] [<file.html>]",
     discussion:
       "The report covers the time since the lab's last start. The lab may be running or stopped, and is not affected.\n\nExample:\n  swarmlab report report.html"
   )
