@@ -21,9 +21,14 @@ const nodeSymbols = {
 export const translateTo = ({ x, y }) => `translate(${x.toFixed(1)} ${y.toFixed(1)})`;
 const secondsUntil = (deadline, at) => Math.max(0, Math.ceil((deadline - at) / 1000));
 
+// Widths depend on the fonts that the system has. Bold type is measured, because it is the widest.
+const measuredFontSize = 100;
+const textMeasurer = document.createElement('canvas').getContext('2d');
+textMeasurer.font = `650 ${measuredFontSize}px ${getComputedStyle(document.body).fontFamily}`;
+
 // Returns a text that is set smaller, and at last shortened, to fit a width.
 export function fittedText(text, size, width, attributes) {
-  const ems = [...text].reduce((sum, character) => sum + (character > '\u1100' ? 1 : 0.58), 0);
+  const ems = textMeasurer.measureText(text).width / measuredFontSize;
   const fontSize = Math.max(size * 0.65, Math.min(size, width / ems));
   const room = Math.round(text.length * width / (ems * fontSize));
   const shown = room < text.length ? `${text.slice(0, Math.max(0, room - 4))}…${text.slice(-3)}` : text;
