@@ -103,7 +103,7 @@ let package = Package(
       "Platform", "HTTP", ["OSSupport", "TLS", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix"), nio("NIOWebSocket")]),
 
     module("Clients", "DockerCLI", ["Archives", "EngineTypes", "GoTemplate", "YAML"]),
-    module("Clients", "EngineTransport", ["HTTP"]),
+    module("Clients", "EngineTransport", ["DockerCLI", "HTTP"]),
     module("Clients", "Compose", ["DockerCLI"]),
     module("Clients", "DockerMachineCLI", ["DockerCLI"]),
     module("Clients", "GuestCLI", ["Compose", "Engine", "OSSupport"]),
@@ -115,7 +115,7 @@ let package = Package(
         library("SwiftProtobuf", "swift-protobuf"),
       ], exclude: ["Messages/buildkit.proto"]),
     module("Server", "LabStore", ["GuestCLI", "HTTP", "Personas", "Simulation"]),
-    module("Server", "RealContainers", ["BuildKit", "LabStore"]),
+    module("Server", "RealContainers", ["BuildKit", "EngineTransport", "LabStore"]),
     module("Server", "PortProxy", ["LabStore"]),
     module("Server", "LabClient", ["EngineTransport", "LabStore"]),
     module("Server", "Dashboard", ["EmbeddedFiles", "LabStore"], exclude: ["Files"]),
@@ -125,9 +125,11 @@ let package = Package(
     module(
       "Runner", "ClusterControl",
       ["DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
+    module("Runner", "Capture", ["DockerCLI", "EngineTransport", "JQ"]),
     module("Runner", "LabFiles", ["Compose", "ClusterControl", "DockerMachineCLI"]),
     module(
-      "Runner", "Experiment", ["EmbeddedFiles", "LabFiles", "Personas", "Timeline"], exclude: ["Application/images.yml"]
+      "Runner", "Experiment", ["Capture", "EmbeddedFiles", "LabFiles", "Personas", "Timeline"],
+      exclude: ["Application/images.yml"]
     ),
     module(
       "Runner", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
@@ -154,6 +156,7 @@ let package = Package(
     tests("ApplicationTests", ["InProcessBackend"]),
     tests("BuildKitTests", ["BuildKit", "Simulation"]),
     tests("BuilderTests", ["Builder"]),
+    tests("CaptureTests", ["Experiment"]),
     tests("ComposeTests", ["Compose"]),
     tests("ControlAPITests", ["SwarmManager"]),
     tests("DataplaneTests", ["Dataplane"]),

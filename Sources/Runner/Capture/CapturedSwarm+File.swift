@@ -1,0 +1,55 @@
+import EngineTypes
+import JQ
+import OSSupport
+import SimBase
+
+extension CapturedSwarm {
+  /// The newest format that this build reads, and the one that it writes.
+  static let format: Int64 = 1
+  /// The value of `kind`, which tells a capture from any other JSON.
+  static let kind: JSON = "swarmlab-capture"
+  /// The maximum size of a file, and of one answer of a manager.
+  public static let byteLimit: Int = 256 << 20
+
+  /// Reads and validates a file.
+  public init(contentsOf path: String) throws(LabError) {
+    try self.init(bytes: try Files.read(path), source: path)
+  }
+
+  /// Parses and validates the content of a file. Errors call it `source`.
+  public init(bytes: [UInt8], source: String) throws(LabError) {
+    if bytes.count > Self.byteLimit { throw Self.tooLarge(source) }
+    let document: JSON
+    do { document = try Self.parse(bytes) } catch { throw Self.invalid(source, because: error.message) }
+    try self.init(document: document, source: source)
+  }
+
+  /// Validates a parsed file. Errors call it `source`.
+  public init(document: JSON, source: String) throws(LabError) {
+    guard document["kind"] == Self.kind, let format = document["format"].int, format >= 1 else {
+      throw Self.invalid(source, because: "it lacks the keys `kind` and `format` of a capture")
+    }
+    guard format <= Self.format else {
+      throw .refused(
+        "\(source) is a capture of format \(format), which a later swarmlab wrote; this one knows formats up to "
+          + "\(Self.format). Open it with that version or a newer one.")
+    }
+    self.document = document
+  }
+
+  /// The content of the file: indented JSON.
+  public var bytes: [UInt8] { Array((JQPrinter(indentation: "  ").text(of: document) + "\n").utf8) }
+
+  private static func parse(_ bytes: [UInt8]) throws(JSONError) -> JSON {
+    // Decoding takes time, and only a file that an editor has saved needs it.
+    try bytes.starts(with: "{\n".utf8) ? JSON.parse(bytes) : JSON.parse(DecodedTextFile(bytes).text)
+  }
+
+  private static func tooLarge(_ source: String) -> LabError {
+    .refused("\(source) is larger than the limit of \(byteLimit >> 20) MiB for a captured swarm.")
+  }
+
+  private static func invalid(_ source: String, because reason: String) -> LabError {
+    .refused("\(source) is not a valid captured swarm: \(reason.printable). `swarmlab capture FILE` writes one.")
+  }
+}
