@@ -44,17 +44,23 @@ extension Engine {
   }
 
   public var unitFileGap: String? {
-    let paths = ["/etc/systemd/system/docker.service", "/etc/systemd/system/docker.service.d", "/etc/default/docker"]
-    return paths.first(where: disk.machineFiles.exists).map { "\($0) is not read; use /etc/docker/daemon.json" }
+    let unit = DockerUnitOverrides(files: disk.machineFiles)
+    if let path = unit.pathWithOtherSettings, unit.minimumAPIVersion != nil {
+      return "only DOCKER_MIN_API_VERSION is read from \(path); use /etc/docker/daemon.json for the rest"
+    }
+    let path: String? = unit.pathWithOtherSettings ?? ["/etc/default/docker"].first(where: disk.machineFiles.exists)
+    return path.map { "\($0) is not read; use /etc/docker/daemon.json" }
   }
 
   private var daemonGaps: [String] {
     let settings = config.daemon.settings
     // These options affect nothing that is observable in a lab.
-    let harmless = ["exec-opt", "log-format", "log-level", "raw-logs", "storage-driver", "lab-cpus", "lab-memory"]
-    let modelled = [
-      "config-file", "debug", "init", "insecure-registry", "label", "log-driver", "log-opt", "node-generic-resource",
-    ]
+    let harmless = ["exec-opt", "log-format", "log-level", "raw-logs", "storage-driver"]
+    let modelled: [String] =
+      [
+        "config-file", "debug", "init", "insecure-registry", "label", "log-driver", "log-opt", "min-api-version",
+        "node-generic-resource",
+      ] + DaemonOptionDefinition.machineOptions.map(\.name)
     var texts = settings.values.keys.filter { !(harmless + modelled).contains($0) }.map {
       "dockerd's `\($0)` has no effect"
     }
@@ -133,7 +139,7 @@ extension Container {
 
 extension EngineNetwork {
   fileprivate var gaps: [String] {
-    let modelled = ["bridge.host_binding_ipv4", "bridge.name", "driver.mtu", "driver.overlay.vxlanid_list"]
+    let modelled: [String] = ["bridge.host_binding_ipv4", "bridge.name", "driver.mtu", "driver.overlay.vxlanid_list"]
       .map { "com.docker.network." + $0 }
     return options.keys.filter { !modelled.contains($0) }.map { "its option `\($0)` has no effect" }
       + (hasIPv6 ? ["IPv6 addresses carry no traffic"] : [])

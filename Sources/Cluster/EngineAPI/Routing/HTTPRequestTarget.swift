@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 
 /// The target of an HTTP request line, split into API version, path and query.

@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 import SwarmManager
 import SwarmNode

@@ -1,3 +1,4 @@
+import EngineTypes
 import Shell
 import SimBase
 
@@ -5,7 +6,9 @@ import SimBase
 ///
 /// `--label KEY=VALUE` sets an engine label (`engine.labels.KEY` in constraints). `--node-generic-resource KIND=VALUE`
 /// advertises a resource that tasks can reserve: a count, or a set of names if the flag is repeated for one kind.
-/// `--lab-cpus N` and `--lab-memory BYTES` exist only in swarmlab and set the size of the simulated machine.
+/// The flags that begin with `--lab-` exist only in swarmlab and describe the simulated machine: `--lab-cpus N`,
+/// `--lab-memory BYTES`, `--lab-arch`, `--lab-engine-version`, and `--lab-min-api-version` for the variable
+/// `DOCKER_MIN_API_VERSION`.
 ///
 /// Source: moby/moby `daemon/command/config.go`; moby/swarmkit `api/genericresource/parse.go`.
 public struct DaemonFlags: Sendable, Equatable {
@@ -37,6 +40,9 @@ public struct DaemonFlags: Sendable, Equatable {
   /// The generic resources that tasks can reserve, sorted by kind.
   public private(set) var resources: [GenericNodeResource] = []
   public private(set) var cpus: Int?
+  public private(set) var architecture: MachineArchitecture = .default
+  /// The version that runs. It starts as `--lab-engine-version`; an upgrade sets it before the files are merged.
+  public var engineVersion: EngineVersion = .default
   public private(set) var memoryBytes: UInt64?
   /// Settings for a daemon that runs as a separate process on the user's machine (`swarmlab dockerd`); nil for a daemon
   /// on a simulated node.
@@ -56,8 +62,14 @@ public struct DaemonFlags: Sendable, Equatable {
     self.arguments = arguments
   }
 
-  package init(_ settings: DaemonOptionValues) throws(ConfigurationError) {
+  package init(_ settings: DaemonOptionValues, runningVersion: EngineVersion? = nil) throws(ConfigurationError) {
     self.settings = settings
+    architecture =
+      try parseMachineFlag("lab-arch", advice: "write amd64 or arm64", MachineArchitecture.init(name:)) ?? .default
+    let installed = try parseMachineFlag(
+      "lab-engine-version", advice: "write 28.5 or 29.7", EngineVersion.init(nearestTo:))
+    engineVersion = runningVersion ?? installed ?? .default
+    if !settings.values.isEmpty { try checkVersionSettings() }
     cpus = try parseMachineSizeFlag(named: "lab-cpus", atMost: 1_024)
     memoryBytes = try parseMachineSizeFlag(named: "lab-memory", atMost: 1 << 50).map { UInt64($0) }
     for label in labels where label.first == "=" || !label.contains("=") {
@@ -90,15 +102,19 @@ public struct DaemonFlags: Sendable, Equatable {
     )
   }
 
-  /// Returns these flags merged with the `daemon.json` found in `files`.
+  /// Returns these flags merged with the `daemon.json` and the systemd unit found in `files`.
   public func mergingConfigFile(from files: FileTree) throws(ConfigurationError) -> DaemonFlags {
     let path = settings["config-file"] ?? "/etc/docker/daemon.json"
-    guard let bytes = try? files.read(path) else { return self }
-    var all = settings
     var flags = self
+    if let minimum = DockerUnitOverrides(files: files).minimumAPIVersion {
+      flags.settings["lab-min-api-version"] = minimum
+      try flags.checkVersionSettings()
+    }
+    guard let bytes = try? files.read(path) else { return flags }
+    var all = flags.settings
     do throws(ConfigurationError) {
-      try all.mergeDaemonJSON(bytes)
-      flags = try DaemonFlags(all)
+      try all.mergeDaemonJSON(bytes, for: engineVersion)
+      flags = try DaemonFlags(all, runningVersion: engineVersion)
     } catch { throw ConfigurationError(text: DaemonOptionValues.errorMessage(forFile: path, reason: error.text)) }
     var host = HostConfig()
     host.logDriver = flags.logDriver
@@ -119,12 +135,19 @@ public struct DaemonFlags: Sendable, Equatable {
   }
 
   private func parseMachineSizeFlag(named name: String, atMost limit: Int) throws(ConfigurationError) -> Int? {
-    guard let value = settings[name] else { return nil }
-    guard let size = Int(value), (1...limit).contains(size) else {
-      throw ConfigurationError(
-        text: "invalid argument \"\(value)\" for \"--\(name)\" flag: write a whole number above 0")
+    try parseMachineFlag(name, advice: "write a whole number above 0") { text in
+      Int(text).flatMap { (1...limit).contains($0) ? $0 : nil }
     }
-    return size
+  }
+
+  private func parseMachineFlag<Value>(_ name: String, advice: String, _ parse: (String) -> Value?)
+    throws(ConfigurationError) -> Value?
+  {
+    guard let text = settings[name] else { return nil }
+    guard let value = parse(text) else {
+      throw ConfigurationError(text: "invalid argument \"\(text)\" for \"--\(name)\" flag: \(advice)")
+    }
+    return value
   }
 
   /// Splits a command line into arguments at whitespace, honouring single and double quotes.

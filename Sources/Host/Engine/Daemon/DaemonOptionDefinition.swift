@@ -22,7 +22,7 @@ package struct DaemonOptionDefinition: Sendable {
     self.help = help
   }
 
-  /// All `dockerd` options of Docker 28.5, plus swarmlab's own `--allow-other-users`.
+  /// All `dockerd` options of the simulated versions, plus swarmlab's own `--allow-other-users`.
   static let all =
     [
       DaemonOptionDefinition(
@@ -68,13 +68,13 @@ package struct DaemonOptionDefinition: Sendable {
         dns-search exec-opt exec-root feature fixed-cidr fixed-cidr-v6 group host-gateway-ip http-proxy https-proxy init-path
         ip log-format log-level max-concurrent-downloads max-concurrent-uploads max-download-attempts
         metrics-addr mtu network-control-plane-mtu no-proxy proxies registry-mirror seccomp-profile storage-driver storage-opt
-        userland-proxy-path userns-remap
+        userland-proxy-path userns-remap default-stop-timeout firewall-backend nri-opts
         """)
 
-  /// The swarmlab-only options that set a simulated machine's size.
-  private static let sizes: [DaemonOptionDefinition] = [
-    DaemonOptionDefinition("lab-cpus", .text), DaemonOptionDefinition("lab-memory", .text),
-  ]
+  /// The swarmlab-only options that describe a simulated machine.
+  static let machineOptions: [DaemonOptionDefinition] = [
+    "lab-arch", "lab-cpus", "lab-engine-version", "lab-memory", "lab-min-api-version",
+  ].map { DaemonOptionDefinition($0, .text) }
 
   /// The long option name for each single-letter shorthand.
   static let letters: SortedMap<Character, String> = [
@@ -87,12 +87,15 @@ package struct DaemonOptionDefinition: Sendable {
     names.split(whereSeparator: \.isWhitespace).map { DaemonOptionDefinition(String($0), kind) }
   }
 
-  static func named(_ name: String) -> DaemonOptionDefinition? { (all + sizes).first { $0.name == name } }
+  static func named(_ name: String) -> DaemonOptionDefinition? { (all + machineOptions).first { $0.name == name } }
 
   /// Returns the option that a `daemon.json` key sets. List options have plural keys in that file.
   static func option(forConfigKey key: String) -> DaemonOptionDefinition? {
     let irregular = ["insecure-registries": "insecure-registry", "runtimes": "add-runtime"]
-    return named(irregular[key] ?? key) ?? all.first { $0.kind == .list && $0.name + "s" == key }
+    // This is the one key without a flag.
+    if key == "min-api-version" { return DaemonOptionDefinition(key, .text) }
+    let name: String = irregular[key] ?? key
+    return all.first { $0.name == name } ?? all.first { $0.kind == .list && $0.name + "s" == key }
   }
 
   /// The text that `dockerd --help` prints.

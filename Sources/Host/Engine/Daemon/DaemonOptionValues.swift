@@ -27,6 +27,11 @@ package struct DaemonOptionValues: Sendable, Equatable {
     DaemonOptionDefinition.all.filter { $0.help == nil && values.contains($0.name) }.map(\.name)
   }
 
+  /// The version that the machine was set up with.
+  package var installedVersion: EngineVersion {
+    self["lab-engine-version"].flatMap(EngineVersion.init(nearestTo:)) ?? .default
+  }
+
   // MARK: Parsing
 
   /// Parses `dockerd` arguments. With `isLenient`, invalid arguments are skipped.
@@ -43,6 +48,11 @@ package struct DaemonOptionValues: Sendable, Equatable {
         if !isLenient { throw error }
         if word.hasPrefix("--") { unknownFlags.append(word) }
       }
+    }
+    guard isLenient, !values.isEmpty else { return }
+    for name in installedVersion.release.unknownDaemonOptions where values.contains(name) {
+      values[name] = nil
+      unknownFlags.append("--\(name)")
     }
   }
 
@@ -87,14 +97,17 @@ package struct DaemonOptionValues: Sendable, Equatable {
   }
 
   /// Parses a `daemon.json` and adds its settings.
-  package mutating func mergeDaemonJSON(_ bytes: [UInt8]) throws(DaemonFlags.ConfigurationError) {
+  package mutating func mergeDaemonJSON(_ bytes: [UInt8], for version: EngineVersion? = nil) throws(DaemonFlags
+    .ConfigurationError)
+  {
     let bytes = Array(DecodedTextFile(bytes).text.utf8)
     if bytes.allSatisfy({ $0 <= 0x20 }) { return }
     let document: JSON
     do { document = try JSON.parse(bytes) } catch { throw .init(text: error.message) }
     guard let fields = document.fields else { throw .init(text: "it does not hold a JSON object") }
+    let unknown: [String] = (version ?? installedVersion).release.unknownDaemonOptions
     for field in fields where !field.value.isNull {
-      guard let option = DaemonOptionDefinition.option(forConfigKey: field.key) else {
+      guard let option = DaemonOptionDefinition.option(forConfigKey: field.key), !unknown.contains(option.name) else {
         throw .init(text: "the following directives don't match any configuration option: \(field.key)")
       }
       let texts = try Self.parseValues(of: field, for: option)
@@ -134,6 +147,9 @@ package struct DaemonOptionValues: Sendable, Equatable {
     }
     if option.kind == .list, option.help != nil, field.value.array == nil {
       throw typeMismatchError(field.value, expectedType: "[]string")
+    }
+    if option.name == "min-api-version", field.value.string == nil {
+      throw typeMismatchError(field.value, expectedType: "string")
     }
     if option.kind == .flag, field.value.bool == nil { throw typeMismatchError(field.value, expectedType: "bool") }
     return (field.value.array ?? [field.value]).map { $0.string ?? $0.text }

@@ -1,3 +1,4 @@
+import EngineTypes
 import Engine
 import SimBase
 import SwarmModel

@@ -1,5 +1,3 @@
-import EngineTypes
-
 /// A version of the Engine API: `1.51`. Versions compare part by part, and a missing part counts as 0.
 ///
 /// Source: moby/moby `daemon/server/middleware/version.go`, `api/types/versions/compare.go`.
@@ -35,7 +33,7 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   private func component(at index: Int) -> Int { index < parts.count ? parts[index] : 0 }
 
   /// Throws if this API version is not supported.
-  func checkSupported() throws(APIError) {
+  public func checkSupported() throws(APIError) {
     if self < .oldest {
       throw APIError(
         .invalidParameter,
