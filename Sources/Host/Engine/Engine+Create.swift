@@ -53,7 +53,8 @@ extension Engine {
     if spec.config.value.image.isEmpty && spec.config.value.commandLine.isEmpty { throw .noCommand }
     let image = try findImage(spec.config.value.image)
     // A simulated image's defaults do not apply to the real image of the same name.
-    let skipsImageDefaults = hasRunOnRealDockerLabel(spec.config.value) && !image.isReal
+    let skipsImageDefaults =
+      hasRunOnRealDockerLabel(spec.config.value) && !image.isReal && !spec.host.value.bindsSystemFolder
     let filled = skipsImageDefaults ? spec.config : configWithImageDefaults(spec.config, from: image)
     if filled.value.commandLine.isEmpty && !skipsImageDefaults { throw .noCommand }
     try checkNodeCountLimit(for: spec)

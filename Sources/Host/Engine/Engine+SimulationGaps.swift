@@ -21,6 +21,7 @@ public struct UnsimulatedFeature: Sendable, Hashable {
 extension Engine {
   public var gaps: [UnsimulatedFeature] {
     var all = daemonGaps.map { UnsimulatedFeature(hostname, $0) }
+    if config.real != nil { all += realContainerGaps }
     var seen: SortedMap<String, Bool> = [:]
     for (number, container) in disk.containers where !runsOnRealDocker(number) {
       let name = container.task?.value.serviceName ?? container.name

@@ -11,8 +11,12 @@ extension Engine {
   static let dependencyServerIndex = -1
 
   /// Returns the simulated behaviour that an experiment defined for the container's swarm service. Returns nil if there
-  /// is none, or if the container runs on the real Docker engine.
+  /// is none, or if the container runs on the real Docker engine. A task that is the model of a real container
+  /// is a stand-in without dependencies.
   func standInBehavior(of containerNumber: ContainerNumber) -> StandInBehavior? {
+    if config.real != nil, isModelOfRealContainer(containerNumber) {
+      return disk.containers[existing: containerNumber].task == nil ? nil : StandInBehavior()
+    }
     if config.library.value.standIns.isEmpty || runsOnRealDocker(containerNumber) { return nil }
     return disk.containers[existing: containerNumber].task.flatMap {
       config.library.value.standIns[$0.value.serviceName]

@@ -11,6 +11,8 @@ package struct ListenerAccessPolicy: Sendable {
   package let folder: String
   /// Whether the listener refuses connections from other user accounts on this machine.
   package var isOwnerOnly: Bool = false
+  /// Whether the listener's clients are real containers, which may do less than the lab's owner.
+  package var isForRealContainers: Bool = false
   /// The maximum request body size, for a listener that untrusted clients can reach.
   package var bodyLimit: Int?
   package var idleLimit: TimeAmount?  // How long a client may take to send a request.

@@ -14,11 +14,13 @@ extension LabServer {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolderLocator.current())?.socketFolders ?? []
     real = RealContainerRuntime(
-      engine, build: BuildVersion.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) }
-    ) {
-      [loop] node, report in
-      loop.execute { server.value.enqueueInput(.real(node: node, report)) }
-    }
+      engine, build: BuildVersion.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) },
+      openNodeSocket: { [loop] node in
+        try await loop.submit { server.value.endpoints?.openContainerSocket(ofNode: node) }.get()?.get()
+      },
+      report: { [loop] node, report in
+        loop.execute { server.value.enqueueInput(.real(node: node, report)) }
+      })
     real?.reportNewImagesToNodes(epoch: epoch) {}
   }
 
@@ -64,6 +66,11 @@ extension LabServer {
     case .hold(let image):
       let resume = NIOLoopBound(resume, eventLoop: loop)
       runtime.protectImageFromDeletion(image) { [loop] in loop.execute { resume.value() } }
+    case .pass(let passed) where connection.endpoint.isForRealContainers && passed.actsOutsideLab:
+      connection.sendErrorAndClose(
+        status: 403,
+        message: "a real container cannot build, load or import images, or log in to a registry, because that "
+          + "happens on the real engine and outside the lab: run the command in your own shell")
     case .pass(let passed):
       let (input, passage) = AsyncStream<[UInt8]>.makeStream()
       connection.receiver = ({ passage.yield($0) }, { passage.finish() })

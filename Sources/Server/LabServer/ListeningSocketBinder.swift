@@ -180,6 +180,8 @@ package final class NodeListeningSockets {
   private var isOpen: [Bool]
   /// The TLS listener of each node that has one.
   private var tlsListeners: [Int: TLSListener] = [:]
+  /// The path of each node's socket for real containers, once a container has asked for it.
+  private var containerSockets: [Int: EventLoopFuture<String>] = [:]
   /// Whether the TLS keys are derived from the lab's seed. The seed is not secret, so anyone could then forge a client
   /// certificate.
   private var hasGuessableKeys: Bool = false
@@ -206,6 +208,29 @@ package final class NodeListeningSockets {
     nodeEndpoints.append(endpoints)
     channels.append([])
     isOpen.append(false)
+  }
+
+  /// Opens the socket that a node's real containers get as `/var/run/docker.sock`, and returns its path.
+  ///
+  /// It stays open while the node is down, because a bind mount would not follow a new socket file. Every user in a
+  /// container may connect. On this machine, the owner-only folder keeps other users out.
+  func openContainerSocket(ofNode node: Int) -> EventLoopFuture<String> {
+    if let opened = containerSockets[node] { return opened }
+    // No node name begins with a dot.
+    let name = ".node\(node)"
+    let path = sockets.nodeSocketPath(forNode: name)
+    do { try sockets.registerMachineSocket(name, for: folder) } catch { return listeners.loop.makeFailedFuture(error) }
+    var policy = policies.unixSocketPolicy(forNode: node)
+    policy.isForRealContainers = true
+    let opened = listeners.makeServerBootstrap(policy: policy)
+      .bind(unixDomainSocketPath: path, cleanupExistingSocketFile: true)
+      .flatMapThrowing { _ in
+        if chmod(path, 0o666) != 0 { throw LabError.cannotListen(path, reason: errnoMessage(errno)) }
+        return path
+      }
+    containerSockets[node] = opened
+    opened.assumeIsolated().whenFailure { [self] _ in containerSockets[node] = nil }
+    return opened
   }
 
   /// Opens a node's TLS port 2376, which requires a client certificate from the lab's CA.

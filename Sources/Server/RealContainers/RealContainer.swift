@@ -118,8 +118,24 @@ import SimBase
 
   /// Returns the container's ID on the real engine, creating the container if needed.
   func createIfNeeded() async throws -> String {
-    if let realID { return realID }
+    // Check on every use, since a link in a shared folder may have changed.
     if let objection = plan.refusalReason(under: runtime.binds, on: node) { throw RealEngineError(objection) }
+    if let realID { return realID }
+    let needsSocket = plan.container.mounts.contains(where: \.isBindOfNodeSocket)
+    let nodeSocket = needsSocket ? try await runtime.openNodeSocket(nodeNumber) : nil
+    do {
+      let made = try await create(nodeSocket: nodeSocket)
+      realID = made
+      return made
+    } catch let error as RealEngineError where error.status == 400 {
+      guard let nodeSocket, "\(error)".contains(nodeSocket) else { throw error }
+      throw RealEngineError(
+        "the real engine cannot see the node's Docker socket, \(nodeSocket): run swarmlab on the engine's machine, "
+          + "or keep this image simulated")
+    }
+  }
+
+  private func create(nodeSocket: String?) async throws -> String {
     if plan.namespace == id {
       plugID = try await findOrCreateContainer(named: name + "-plug") {
         plan.sidecarCreateBody(image: try await runtime.plugImage.findOrCreateImageID())
@@ -129,21 +145,21 @@ import SimBase
       throw RealEngineError(
         "a real container can share only another real container's network: put both on one network instead")
     }
-    let made = try await findOrCreateContainer(named: name) {
+    return try await findOrCreateContainer(named: name, nodeSocket: nodeSocket) {
       if plan.image.hasPrefix("sha256:") {
         try await runtime.images.protectImageFromDeletion(plan.image)
       } else {
         _ = try await runtime.images.fetchImage(ImageReference(plan.image), registryAuth: "")
       }
       limits = plan.limits
-      return plan.containerCreateBody(for: engine, on: node, sidecarID: network)
+      return plan.containerCreateBody(
+        for: engine, on: node, sidecarID: network, policy: runtime.binds, nodeSocket: nodeSocket)
     }
-    realID = made
-    return made
   }
 
   private func findOrCreateContainer(
-    named name: String, makeCreateRequest request: @RealContainerActor () async throws -> JSON
+    named name: String, nodeSocket: String? = nil,
+    makeCreateRequest request: @RealContainerActor () async throws -> JSON
   ) async throws
     -> String
   {
@@ -153,6 +169,10 @@ import SimBase
       found["Config"]["Labels"][RealEngineClient.ownerLabel].string == engine.owner
     {
       if found["State"]["Running"] == true { await killContainer(withRealID: id) }
+      // The lab's sockets may have moved. An older build may even have bound the real engine's socket.
+      if let nodeSocket, found["Mounts"].array?.contains(where: { $0["Source"].string == nodeSocket }) != true {
+        throw RealEngineError("this container was created with another Docker socket: create it again")
+      }
       return id
     }
     let labels = engine.labels.addingFields(of: [

@@ -37,6 +37,8 @@ public struct NodeStateForRealEngine: Sendable {
   let loop: any EventLoop
   let report: @Sendable (_ node: Int, RealDockerEngineEvent) -> Void
   let log: @Sendable (String) -> Void
+  /// Returns the path of the socket at which a node serves its real containers; nil if the lab has no sockets.
+  let openNodeSocket: @Sendable (_ node: Int) async throws -> String?
   let plugImage: SidecarImage
   private(set) lazy var images = RealImageCatalog(engine)
   private(set) var nodes: [NodeStateForRealEngine] = []
@@ -59,11 +61,13 @@ public struct NodeStateForRealEngine: Sendable {
   public nonisolated init(
     _ engine: RealEngineClient, build: String, labSockets: [String], on loop: any EventLoop,
     log: @escaping @Sendable (String) -> Void,
+    openNodeSocket: @escaping @Sendable (_ node: Int) async throws -> String?,
     report: @escaping @Sendable (_ node: Int, RealDockerEngineEvent) -> Void
   ) {
     self.engine = engine
     self.loop = loop
     self.log = log
+    self.openNodeSocket = openNodeSocket
     self.report = report
     binds = BindMountPolicy(engine.settings, labSockets: labSockets)
     plugImage = SidecarImage(engine, build: build)

@@ -47,6 +47,13 @@ public struct RealEngineRequest: Sendable {
   /// The names of the images that the request creates. It is nil if the URL's query contains no image names.
   fileprivate var madeNames: [String]?
 
+  /// Whether the request lets the real engine do something that the lab cannot restrict. A build, for example, can
+  /// use the machine's network and replace the user's images.
+  public var actsOutsideLab: Bool {
+    guard case .engine = subject else { return false }
+    return request.method != "GET" || upgrade != nil
+  }
+
   /// Decides how to handle a request to a node. Returns nil if the real engine is not involved.
   ///
   /// For a request about images, call `reportNewImagesToNodes` first, so that the node knows the real engine's current

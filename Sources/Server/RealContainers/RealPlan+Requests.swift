@@ -20,16 +20,18 @@ extension RealContainerDesiredState {
   /// Returns why the container may not run on the real engine, or nil if it may.
   func refusalReason(under policy: BindMountPolicy, on node: NodeStateForRealEngine) -> String? {
     let host = container.host.value
-    let refusals = container.mounts.filter { $0.kind == .bind }.compactMap { policy.refusalReason(toBind: $0.source) }
+    let refusals = container.mounts.filter { $0.kind == .bind && !$0.isBindOfNodeSocket && !$0.isBindOfNodeData }
+      .compactMap { policy.refusalReason(toBind: $0.source) }
     // Prefer a final refusal: the advice to share a folder helps only if nothing else is refused.
     if let refusal = refusals.first(where: \.isFinal) ?? refusals.first { return refusal.message }
-    let modes = [host.networkMode, host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
+    let modes = [host.pidMode, host.ipcMode, host.utsMode, host.usernsMode, host.cgroupnsMode]
     let added = (host.capAdd ?? []).map { $0.uppercased().replacing("CAP_", with: "") }
     let capability = added.first { !RealContainerDesiredState.allowedCapabilities.contains($0) }
     let volumes = node.volumes.filter { volume in container.mounts.contains { $0.source == volume.name } }
     let options: [(isAsked: Bool, words: String)] = [
       (host.isPrivileged, "--privileged"), (capability != nil, "--cap-add \(capability ?? "")"),
-      (host.devices?.isEmpty == false, "--device"), (modes.contains("host"), "a namespace of its node"),
+      (host.devices?.isEmpty == false, "--device"), (host.networkMode == "host", "the network `host`"),
+      (modes.contains("host"), "a namespace of its node"),
       (!host.pidMode.isEmpty || host.ipcMode.contains(":"), "the processes or the IPC of another"),
       ((host.securityOptions ?? []).contains { !$0.hasPrefix("no-new-privileges") }, "--security-opt"),
       (container.mounts.contains { $0.kind == .image }, "an image as a mount"),
@@ -41,7 +43,10 @@ extension RealContainerDesiredState {
 
   /// Returns the body of the request that creates this container on the real engine. It omits logging, health checks
   /// and restart policies, which the simulated node handles.
-  func containerCreateBody(for engine: RealEngineClient, on node: NodeStateForRealEngine, sidecarID network: String)
+  func containerCreateBody(
+    for engine: RealEngineClient, on node: NodeStateForRealEngine, sidecarID network: String, policy: BindMountPolicy,
+    nodeSocket: String?
+  )
     -> JSON
   {
     let config = container.config.value
@@ -49,8 +54,9 @@ extension RealContainerDesiredState {
     let ulimits: [JSON] = (host.limits ?? []).map {
       ["Name": .string($0.name), "Soft": .int($0.soft), "Hard": .int($0.hard)]
     }
-    let memory = container.mounts.filter { $0.kind == .tmpfs }.map { JSON.Field($0.target, .string($0.tmpfsOptions)) }
-    let mounts = container.mounts.filter { $0.kind != .tmpfs }.map { $0.engineAPIMountJSON(for: engine, on: node) }
+    let realMounts = container.mounts.map { $0.replacingNodePath(under: policy, nodeSocket: nodeSocket) }
+    let memory = realMounts.filter { $0.kind == .tmpfs }.map { JSON.Field($0.target, .string($0.tmpfsOptions)) }
+    let mounts = realMounts.filter { $0.kind != .tmpfs }.map { $0.engineAPIMountJSON(for: engine, on: node) }
     let machine: JSON = [
       "NetworkMode": .string("container:" + network), "LogConfig": ["Type": "none"], "Mounts": .array(mounts),
       "Tmpfs": .object(memory), "ReadonlyRootfs": .bool(host.isReadOnly), "Init": .bool(host.usesInit ?? false),
@@ -111,6 +117,21 @@ extension RealContainerDesiredState {
 }
 
 extension Mount {
+  /// Returns the mount to use on the real engine, where a node's paths would lead to the user's machine. The Docker
+  /// socket becomes the node's socket. The node's logs and volumes become an empty folder, unless the user shares them.
+  func replacingNodePath(under policy: BindMountPolicy, nodeSocket: String?) -> Mount {
+    if isBindOfNodeSocket, let nodeSocket {
+      var socket = Mount(.bind, source: nodeSocket, target: target)
+      // Clients can still connect, but cannot change the file's owner or mode.
+      socket.isReadOnly = true
+      return socket
+    }
+    guard isBindOfNodeSocket || (isBindOfNodeData && policy.refusalReason(toBind: source) != nil) else { return self }
+    var empty = Mount(.tmpfs, target: target)
+    empty.isReadOnly = isReadOnly
+    return empty
+  }
+
   fileprivate func engineAPIMountJSON(for engine: RealEngineClient, on node: NodeStateForRealEngine) -> JSON {
     let mount: JSON = ["Type": .string(kind.text), "Target": .string(target), "ReadOnly": .bool(isReadOnly)]
     if kind == .bind { return mount.addingFields(of: ["Source": .string(source)]) }

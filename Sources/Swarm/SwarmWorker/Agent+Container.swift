@@ -60,6 +60,11 @@ extension Agent {
 
   private func makeHostConfig(for task: SwarmTask, expandedSpec spec: TaskContainerSpec) -> HostConfig {
     var host = HostConfig()
+    if task.networks.contains(where: {
+      $0.network.value.isPredefined && $0.network.value.spec.annotations.name == "host"
+    }) {
+      host.networkMode = "host"
+    }
     host.isReadOnly = spec.readOnly
     host.usesInit = spec.initProcess
     host.groupAdd = spec.groups.isEmpty ? nil : spec.groups

@@ -41,6 +41,11 @@ extension Engine {
   }
 
   func runsOnRealDocker(_ containerNumber: ContainerNumber) -> Bool {
+    asksForRealDocker(containerNumber) && !disk.containers[existing: containerNumber].host.value.bindsSystemFolder
+  }
+
+  /// Returns whether a container's image or label selects the real Docker engine.
+  func asksForRealDocker(_ containerNumber: ContainerNumber) -> Bool {
     guard config.real != nil, let container = disk.containers[containerNumber],
       !memory.buildSteps.contains(containerNumber)
     else {

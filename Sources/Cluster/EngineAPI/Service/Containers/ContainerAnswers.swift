@@ -18,10 +18,14 @@ extension SimulatedAPIResponse {
     let id = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       try engine.createContainer(creation.spec, at: now, into: &out)
     }
+    var warnings = creation.warnings
+    if node.engine.isModelOfRealContainer(id) {
+      warnings.append("swarmlab: this container " + UnsimulatedFeature.modelOfRealContainer)
+    }
     return .jsonResponse(201) { writer in
       writer.object { writer in
         writer.field("Id", id.description)
-        writer.field("Warnings", creation.warnings)
+        writer.field("Warnings", warnings)
       }
     }
   }
