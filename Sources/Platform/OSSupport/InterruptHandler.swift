@@ -15,14 +15,19 @@ public enum InterruptHandler {
   /// Whether the user has pressed ^C since `installOneShotSignalHandler(_:)` was called.
   public static var isRaised: Bool { raised.load(ordering: .relaxed) }
 
-  /// Catches SIGINT, SIGTERM and SIGHUP and ignores SIGPIPE, for work that needs cleaning up.
-  package static func catchTerminationSignals() {
-    for number in [SIGINT, SIGTERM, SIGHUP] { installOneShotSignalHandler(number) }
+  /// Catches SIGINT, SIGTERM and SIGHUP and ignores SIGPIPE, for work that needs cleaning up. Unless `isOneShot` is
+  /// true, a second signal is caught too, so that it cannot cut the clean-up short.
+  package static func catchTerminationSignals(isOneShot: Bool = true) {
+    for number in [SIGINT, SIGTERM, SIGHUP] { installHandler(for: number, isOneShot: isOneShot) }
     signal(SIGPIPE, SIG_IGN)
   }
 
   /// Installs a one-shot handler that sets `isRaised` when the signal arrives.
   public static func installOneShotSignalHandler(_ signalNumber: Int32 = SIGINT) {
+    installHandler(for: signalNumber, isOneShot: true)
+  }
+
+  private static func installHandler(for signalNumber: Int32, isOneShot: Bool) {
     var action = sigaction()
     #if canImport(Darwin)
       action.__sigaction_u.__sa_handler = { _ in InterruptHandler.raised.store(true, ordering: .relaxed) }
@@ -30,7 +35,7 @@ public enum InterruptHandler {
       action.__sigaction_handler.sa_handler = { _ in InterruptHandler.raised.store(true, ordering: .relaxed) }
     #endif
     // Without SA_RESTART, so that a waiting read returns.
-    action.sa_flags = Int32(bitPattern: UInt32(SA_RESETHAND))
+    action.sa_flags = isOneShot ? Int32(bitPattern: UInt32(SA_RESETHAND)) : 0
     sigaction(signalNumber, &action, nil)
     // The parent process may have blocked the signal, as some languages' runtimes do.
     var signals = sigset_t()

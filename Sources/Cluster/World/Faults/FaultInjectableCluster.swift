@@ -27,17 +27,17 @@ public protocol FaultInjectableCluster {
   func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [FaultInjectableTask]?
 }
 
-public enum SwarmRole: Sendable {
+public enum SwarmRole: UInt8, Sendable {
   case leader, follower, worker
 }
 
 /// A running task that a fault can target.
 public struct FaultInjectableTask: Sendable {
   /// The suffix of the task's name: its slot number, or the node's hostname for a global service.
-  let slot: String
-  let host: HostID
-  let container: ContainerID?
-  let hasHealthCheck: Bool
+  package let slot: String
+  package let host: HostID
+  package let container: ContainerID?
+  package let hasHealthCheck: Bool
 
   public init(slot: String, host: HostID, container: ContainerID?, hasHealthCheck: Bool) {
     self.slot = slot

@@ -1,5 +1,6 @@
 import Engine
 import EngineTypes
+import LabStore
 import SimBase
 import SimSockets
 
@@ -14,6 +15,9 @@ import SimSockets
   private var errorOutput = ""
   private var request = JSON.null
   private var isClosed = false
+  /// Nil until the container has started.
+  private var recorder: ContainerActivityRecorder?
+  private var isReadingPorts: Bool = false
 
   init(_ connection: DuplexStream, of container: RealContainer, run: RealProcessID) {
     let outside = ContainerInternetProxy(of: container)
@@ -28,6 +32,7 @@ import SimSockets
       }
     }
     outside.router = router
+    router.onDial = { [weak self] in self?.recorder?.record($0) }
   }
 
   /// Sends the container's network configuration, and waits until it has been applied.
@@ -62,11 +67,13 @@ import SimSockets
 
   /// Starts forwarding the container's packets and DNS queries.
   func startForwarding() {
+    recorder = ContainerActivityRecorder()
     Task {
       while let frames = await readFrames() {
         for (kind, bytes) in frames {
           if kind == SidecarFrameKind.packet.rawValue { router.receive(packet: bytes) }
           if kind == SidecarFrameKind.name.rawValue { router.receive(dnsQuery: bytes) }
+          if kind == SidecarFrameKind.listeningPorts.rawValue { recordListeningPorts(bytes) }
         }
       }
       // Wait first: if the whole engine has gone, the container's own exit gives the better error.
@@ -84,6 +91,20 @@ import SimSockets
   /// Delivers an event from the simulated network to the container.
   func deliver(_ event: NetworkProgramEvent) {
     if !outside.tryResolveWithRealDNS(event) { router.handleNetworkEvent(event) }
+  }
+
+  /// Returns the container's activity so far, and has its ports read again for the next call.
+  func collectActivity() -> RealContainerActivity? {
+    if recorder != nil, !isReadingPorts, !isClosed {
+      isReadingPorts = true
+      connection.write(StreamFrameCodec.encodeFrame(streamType: SidecarFrameKind.listeningPorts.rawValue, payload: []))
+    }
+    return recorder?.collect()
+  }
+
+  private func recordListeningPorts(_ reply: [UInt8]) {
+    isReadingPorts = false
+    recorder?.record(listeningPorts: (0..<reply.count / 2).map { reply.uint16(at: 2 * $0) })
   }
 
   func close() {

@@ -16,6 +16,8 @@ enum SidecarFrameKind: UInt8 {
   /// Configures the container's network. A frame from the lab carries the container's addresses and files. The
   /// sidecar's reply carries an error message, or is empty on success.
   case setUp
+  /// An empty frame from the lab asks which TCP ports the container listens on. The reply has two bytes for each.
+  case listeningPorts
 
   static let askerSize = 16
 }
@@ -79,6 +81,8 @@ public struct NetworkSidecarProgram {
         try applyNetworkConfig(JSON.parse(bytes))
         writeFrame(kind: .setUp, payload: [])
       } catch { writeFrame(kind: .setUp, payload: Array("\(error)".utf8)) }
+    case .listeningPorts:
+      writeFrame(kind: .listeningPorts, payload: ListeningPortReader.readPorts().flatMap(\.bigEndianBytes))
     case nil: break
     }
   }

@@ -1,4 +1,5 @@
 import Engine
+import LabStore
 import SimBase
 import SimSockets
 
@@ -28,6 +29,8 @@ final class PacketRouter {
 
   /// The container's IP addresses with their subnets. The default route goes through the last one.
   var interfaces: [(address: IPv4Address, subnet: IPv4Subnet)] = []
+  /// Called for each connection that the container opens.
+  var onDial: (RealContainerActivity.Destination) -> Void = { _ in }
   private let toPlug: (SidecarFrameKind, [UInt8]) -> Void
   private let order: (NetworkProgramAction) -> Void
   private var connections: [SocketID: Connection] = [:]
@@ -90,7 +93,9 @@ final class PacketRouter {
     sockets[connectionKey] = socket
     connections[socket] = Connection(
       ends: connectionKey, tcp: syn.map { TCPEndpoint(socket, replyingToSYN: $0) }, opening: Array(packet[..<28]))
-    order(.dial(socket, to: connectionKey.far, over: syn == nil ? .udp : .tcp))
+    let destination = RealContainerActivity.Destination(connectionKey.far, over: syn == nil ? .udp : .tcp)
+    onDial(destination)
+    order(.dial(socket, to: destination.address, over: destination.transport))
     return socket
   }
 

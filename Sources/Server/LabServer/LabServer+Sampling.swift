@@ -1,0 +1,19 @@
+import EngineTypes
+import HTTP
+import LabStore
+import NIOCore
+import RealContainers
+
+extension LabServer {
+  /// Responds with what an experiment needs to know about a lab with real containers. The lab does not change.
+  func handleSampleRequest(body: JSON, from connection: HTTPConnection, using sampler: LabSampler?) {
+    guard let real, let sampler else {
+      return sendErrorResponse(to: connection, status: 409, message: "this lab is not one of an experiment")
+    }
+    let activities = loop.makeFutureWithTask { await real.collectActivities() }
+    activities.assumeIsolated().whenSuccess { [self] activities in
+      guard connection.isWaiting else { return }
+      connection.sendResponse(EngineResponse(status: 200), body: sampler(body, world.simulation, activities))
+    }
+  }
+}
