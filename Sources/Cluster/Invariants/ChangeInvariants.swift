@@ -9,7 +9,7 @@ extension ObservedSwarmHistory {
   func checkTaskEvent(_ event: StoreEvent, at now: Instant, into findings: inout CheckResults) {
     guard case .task(let old, let new?) = event else { return }
     checkTransition(from: old?.value, to: new.value, into: &findings)
-    if new.value.status.state == .assigned && (old?.value.status.state ?? .new) < .assigned {
+    if new.value.status.state == .assigned && (old?.value.status.state ?? .new) < .assigned && !new.value.isRestored {
       findings.placements += 1
       checkPlacement(of: new.value, at: now, into: &findings)
     }
@@ -23,7 +23,7 @@ extension ObservedSwarmHistory {
   /// Source: moby/swarmkit `design/tla/Tasks.tla` (`Transitions`).
   private func checkTransition(from old: SwarmTask?, to new: SwarmTask, into findings: inout CheckResults) {
     guard let old else {
-      if new.status.state != .new {
+      if new.status.state != .new, !new.isRestored {
         findings.broken.append((.taskStates, "task \(new.name) was made \(new.status.state.apiName)"))
       }
       return

@@ -26,6 +26,7 @@ extension SwarmNode {
     description.engineVersion = ReportedDockerVersion.current
     description.plugins = ReportedDockerVersion.builtInPluginsPlusVolumeDrivers(engine.volumeDrivers)
     description.trust = swarm?.identity?.trust ?? NodeTLSInfo()
+    applyCapturedFacts(to: &description)
     return description
   }
 }

@@ -32,6 +32,9 @@ extension World {
     let parts = call.address.split(separator: ":", omittingEmptySubsequences: false)
     let name = parts.first.map(String.init) ?? ""
     if let refusal = replyIfRegistryIsFaulty(to: call) { return refusal }
+    if plan.engine.captured?.value.registries.contains(call.address) == true {
+      return callExternalRegistry(call, from: host)
+    }
     let isSelf = name == "localhost" || name.hasPrefix("127.")
     let owner = IPv4Address(name) ?? resolveMachineName(name, seenFrom: host)
     guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
@@ -85,9 +88,10 @@ extension World {
           + "dial udp 8.8.8.8:53: connect: network is unreachable")
     }
     if let image = call.image, !image.isLocallyCreated, !image.isReal { return .outsideLab }
-    if call.image == nil && outside.isEmpty { return .outsideLab }
-    let reply = outside.respond(to: call)
-    return reply == .absent ? .outsideLab : reply
+    let reply = call.image == nil && outside.isEmpty ? .absent : outside.respond(to: call)
+    if reply != .absent { return reply }
+    guard plan.engine.captured != nil, call.isPull else { return .outsideLab }
+    return self[host].engine.capturedRegistryReply(for: call.reference) ?? .outsideLab
   }
 
   private mutating func drainRegistryCalls(of host: HostID) -> [RegistryRequest] {

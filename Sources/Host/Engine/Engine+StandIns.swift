@@ -17,9 +17,12 @@ extension Engine {
     if config.real != nil, isModelOfRealContainer(containerNumber) {
       return disk.containers[existing: containerNumber].task == nil ? nil : StandInBehavior()
     }
-    if config.library.value.standIns.isEmpty || runsOnRealDocker(containerNumber) { return nil }
+    if config.library.value.standIns.isEmpty && config.captured == nil || runsOnRealDocker(containerNumber) {
+      return nil
+    }
     return disk.containers[existing: containerNumber].task.flatMap {
-      config.library.value.standIns[$0.value.serviceName]
+      // What is deployed on a restored swarm later is written for real images too.
+      config.library.value.standIns[$0.value.serviceName] ?? config.captured.map { _ in StandInBehavior() }
     }
   }
 

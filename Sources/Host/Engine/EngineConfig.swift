@@ -16,6 +16,8 @@ public struct EngineConfig: Sendable {
   public var daemon = DaemonFlags()
   /// The personas (simulated behaviours) of the images that public registries provide.
   public var library = Shared(ImagePersonaLibrary())
+  /// What is known about the captured swarm from which the lab was restored; nil in any other lab.
+  public var captured: Shared<CapturedEnvironment>?
   /// The images that are preinstalled on a new machine.
   public var preinstalledImages: [ImageReference] = []
   /// Whether the engine is part of a simulated cluster (a lab), which delivers the engine's registry requests and

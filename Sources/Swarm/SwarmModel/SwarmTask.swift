@@ -79,6 +79,8 @@ public struct SwarmTask: StoreObject {
   public var status = TaskStatus()
   /// The state that the task should reach. It only ever advances.
   public var desiredState = TaskState.new
+  /// Whether the task's node or end comes from a captured swarm. The scheduler does not question such a placement.
+  public var isRestored: Bool = false
   /// The task's network attachments, with the ingress network first.
   public var networks: [NetworkAttachment] = []
   /// The service's ports and virtual IPs at the time of the task's allocation.
@@ -131,7 +133,14 @@ public struct SwarmTask: StoreObject {
     a.field(&endpoint)
     a.field(&logDriver)
     a.field(&assignedGenericResources)
-    a.field(&jobIteration)
+    // `isRestored` was added later, as a second bit beside the presence of `jobIteration`.
+    var bits: UInt64 = (jobIteration == nil ? 0 : 1) | (isRestored ? 2 : 0)
+    a.field(&bits)
+    isRestored = bits & 2 != 0
+    let isOfJob = bits & 1 != 0
+    var iteration = jobIteration ?? 0
+    if isOfJob { a.field(&iteration) }
+    jobIteration = isOfJob ? iteration : nil
     a.field(&attachmentSpec)
   }
 }

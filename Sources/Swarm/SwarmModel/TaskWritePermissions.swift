@@ -34,9 +34,10 @@ public enum TaskWritingComponent: UInt8, Sendable, CaseIterable {
 /// | dispatcher | | ASSIGNED … RUNNING → any later state but REMOVE | | | |
 /// | enforcer | | NEW … RUNNING → REJECTED | | | |
 /// | reaper | | | | | ended and unwanted tasks |
-/// | control API | attachments | NEW … RUNNING → ORPHANED | | | any task |
+/// | control API | attachments, restored tasks | NEW … RUNNING → ORPHANED | | | any task |
 ///
-/// In addition: a task is created NEW; states and desired states only advance; a node, once set, stays; and a task's
+/// In addition: a task is created NEW, unless it had ended in a captured swarm;
+/// states and desired states only advance; a node, once set, stays; and a task's
 /// service, slot and spec never change. The scheduler shuts a task down only if it is no longer desired to run.
 public struct TaskWritePermissions: Sendable {
   /// An allowed transition of the observed state.
@@ -87,6 +88,7 @@ public struct TaskWritePermissions: Sendable {
   /// Returns why this writer may not create the task, or nil if it may.
   public func denialReason(forCreating task: SwarmTask) -> String? {
     if !makes { return "it may not create tasks" }
+    if task.isRestored, task.status.state.isTerminal { return nil }
     return task.status.state == .new ? nil : "a task must be created as new, not \(task.status.state.apiName)"
   }
 

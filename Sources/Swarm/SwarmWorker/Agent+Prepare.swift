@@ -80,8 +80,14 @@ extension Agent {
       for attachment in task.networks where !attachment.network.value.isPredefined {
         try engine.addSwarmNetwork(EngineNetwork(attachment.network.value), at: now, into: &notices)
       }
-      let container = try engine.createContainer(
-        makeEngineContainerSpec(for: task, expandedSpec: spec), at: now, into: &notices)
+      var containerSpec = makeEngineContainerSpec(for: task, expandedSpec: spec)
+      if let captured = engine.config.captured?.value, let written = task.spec.container {
+        let outcome = captured.outcome(
+          ofService: task.serviceSpec.value.name, image: written.image, commandLine: written.command + written.args,
+          variables: written.env)
+        Engine.adaptToCapturedSwarm(&containerSpec, outcome: outcome)
+      }
+      let container = try engine.createContainer(containerSpec, at: now, into: &notices)
       tasks.update(id) { $0.container = container }
       byContainer[container] = id
       addContainerToLogSubscriptions(of: id, engine: &engine, into: &out)

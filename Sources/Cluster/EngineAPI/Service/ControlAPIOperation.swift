@@ -17,6 +17,11 @@ struct ControlAPIOperation: PendingAPIOperation {
   mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     if let refusal = node.swarmStatus.notManagerError {
       context.respond(.errorResponse(refusal))
+    } else if case .createService(let submission) = request, submission.restored != nil,
+      node.engine.config.captured == nil
+    {
+      let reason = "\(RestoredServiceState.key) is accepted only in a lab of a captured swarm"
+      context.respond(.errorResponse(APIError(.invalidParameter, reason)))
     } else {
       let networks = node.engine.networks.filter { !$0.isSwarm }.map { record in
         ServiceSpecWithLocalNetworks.EngineLocalNetwork(

@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 import SimSockets
 
@@ -13,6 +14,6 @@ public enum PlaceholderFile {
   static func isPlaceholder(at path: String, in context: ProgramEnvironment) -> Bool {
     let endings = [fileName, "Caddyfile", ".conf", ".cfg", ".template", ".toml", ".yml", ".yaml"]
     let files = context.list(path)?.filter { endings.contains(where: $0.hasSuffix) }.map { path + "/" + $0 }
-    return (files ?? [path]).contains { context.read($0) == contents }
+    return (files ?? [path]).compactMap(context.read).contains { $0 == contents || HiddenValue.isSubstitute($0) }
   }
 }

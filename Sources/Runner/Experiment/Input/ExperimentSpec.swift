@@ -102,6 +102,8 @@ package struct AvailabilityProbe: Sendable {
   /// Whether a 3xx or 4xx response counts as a lost request. This is used behind a reverse proxy, where such a response
   /// comes from the proxy and not from the service.
   package var needsSuccess: Bool = false
+  /// Whether requests are sent over TLS. A test before the first fault decides this, if the programs are real.
+  package var usesTLS: Bool = false
   package var rate: Int
   package var timeout: Duration
   /// The service that publishes the port.

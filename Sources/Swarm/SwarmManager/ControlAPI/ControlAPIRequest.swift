@@ -130,6 +130,8 @@ public struct ServiceSpecWithLocalNetworks: Sendable, Equatable {
   public var spec: ServiceSpec
   /// The submitting engine's local networks, used to resolve network names that the swarm does not know.
   public var localNetworks: [EngineLocalNetwork]
+  /// The state that a new service had in a captured swarm; nil for an ordinary service.
+  public var restored: RestoredServiceState?
 
   public init(_ spec: ServiceSpec, localNetworks: [EngineLocalNetwork] = []) {
     self.spec = spec

@@ -65,9 +65,12 @@ enum SecretOrConfigWriteHandler {
     }
     // Empty data cannot be told from absent data on gRPC's wire.
     let data = draft.data.flatMap { $0.isEmpty ? nil : $0 } ?? object.data
-    if draft.annotations.name != object.annotations.name || data != object.data { throw .onlyLabels }
+    let isSameData = data == object.data || HiddenValue.isSubstitute(object.data, for: data)
+    if draft.annotations.name != object.annotations.name || !isSameData { throw .onlyLabels }
     guard object.meta.version == version else { throw .updateOutOfSequence }
-    object.annotations.labels = draft.annotations.labels
+    var labels = draft.annotations.labels
+    labels.keepHiddenValues(of: object.annotations.labels)
+    object.annotations.labels = labels
     object.put(into: &tx)
     return .done
   }

@@ -24,7 +24,8 @@ enum ServiceWriteHandler {
     service.id = ServiceID(drawnFrom: &rng)
     service.spec = Shared(spec)
     if spec.mode.isJob { service.jobStatus = JobStatus() }
-    return .createService(service)
+    submission.restored?.restore(&service, in: store)
+    return .createService(service, restored: submission.restored)
   }
 
   static func prepareUpdate(
@@ -32,6 +33,7 @@ enum ServiceWriteHandler {
   ) throws(APIError) -> ValidatedWriteRequest {
     var spec = try resolvedSpec(from: update.submission, in: store, rng: &rng)
     let service = try StoreObjectNameResolver(store: store).findService(nameOrID).value
+    spec.keepHiddenValues(of: service.spec.value)
     try inheritRegistryAuth(into: &spec, from: service, registryAuthFrom: update.registryAuthFrom)
     guard ["", "none", "previous"].contains(update.rollback) else {
       throw APIError(.system, "unrecognized rollback option \(update.rollback)")

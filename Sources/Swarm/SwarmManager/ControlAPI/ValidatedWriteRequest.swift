@@ -10,7 +10,7 @@ import SwarmStore
 enum ValidatedWriteRequest: Sendable {
   case updateNode(NodeID, version: UInt64, NodeSpec)
   case removeNode(NodeID, force: Bool)
-  case createService(Service)
+  case createService(Service, restored: RestoredServiceState?)
   case updateService(ServiceID, version: UInt64, Shared<ServiceSpec>, isRollback: Bool)
   case removeService(ServiceID)
   case removeTask(TaskID)
@@ -92,7 +92,10 @@ enum ValidatedWriteRequest: Sendable {
     case .updateNode(let id, let version, let spec):
       return try NodeWriteHandler.update(id, version: version, to: spec, raft: raft, in: &tx)
     case .removeNode(let id, let force): return try NodeWriteHandler.remove(id, force: force, raft: raft, in: &tx)
-    case .createService(let service): return try ServiceWriteHandler.create(service, in: &tx)
+    case .createService(let service, let restored):
+      let reply = try ServiceWriteHandler.create(service, in: &tx)
+      restored?.createTasks(of: service, in: &tx, rng: &rng)
+      return reply
     case .updateService(let id, let version, let spec, let isRollback):
       return try ServiceWriteHandler.update(id, version: version, to: spec, isRollback: isRollback, in: &tx)
     case .removeService(let id):

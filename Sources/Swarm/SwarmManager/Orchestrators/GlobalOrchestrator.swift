@@ -95,8 +95,9 @@ public struct GlobalOrchestrator: LeaderOnlyComponent {
       {
         enqueueChangeIfNotQueued(.taskEnded(task.id))
       }
-    case .service(_, let new?):
+    case .service(let old, let new?):
       if new.value.isGlobal {
+        if old == nil { restarts.adoptRestoredTasks(of: new.value.id, in: store, at: now) }
         trackGlobalService(new.value)
         enqueueChangeIfNotQueued(.serviceChanged(new.value.id))
       }

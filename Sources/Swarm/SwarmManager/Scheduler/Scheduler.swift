@@ -216,8 +216,10 @@ public struct Scheduler: LeaderOnlyComponent {
       var record = TaskWithPlacement(box)
       guard let position = nodes.position(of: record.node) else { continue }
       var pipeline = SchedulingFilterPipeline(for: box.value)
-      if pipeline.passesFiltersCountingRejections(
-        nodeSet: nodes, nodeIndex: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position))
+      if box.value.isRestored
+        || pipeline.passesFiltersCountingRejections(
+          nodeSet: nodes, nodeIndex: position, serviceTaskCount: nodes.activeTaskCount(of: record.service, at: position)
+        )
       {
         nodes.addTask(&record, toNodeAt: position)
         decided.append(TaskPlacementDecision(record: record, outcome: .assign(record.assigned)))

@@ -1,0 +1,87 @@
+import EngineTypes
+import SimBase
+import Workloads
+
+/// Makes the tasks of a restored swarm do what they did in the real one, although the lab has neither their images
+/// nor their hidden settings.
+extension Engine {
+  /// The container label that holds the task's `CapturedEnvironment.Outcome`.
+  private static let outcomeLabel: String = "swarmlab.captured"
+  /// A command that no image has, so that the check passes while the container's server answers.
+  private static let hiddenHealthCheck: [String] = ["CMD", "hidden-by-the-capture"]
+
+  /// Returns the real registry's reply to a pull; nil if the captured swarm does not use the image.
+  public func capturedRegistryReply(for reference: ImageReference) -> RegistryReply? {
+    guard let entry = config.captured?.value.entry(for: reference) else { return nil }
+    if entry.isMissing, reference.digest == nil { return .absent }
+    let library = config.library.value
+    let persona =
+      (try? library.persona(for: reference)) ?? library.persona(named: reference.familiarName, tag: reference.tag)
+    var image = Image(of: persona, as: reference)
+    if let digest = reference.digest ?? entry.digest { image.setDigestAndDeriveID(digest) }
+    if let kind = entry.healthCheck["Test"][0].string, kind != "NONE" {
+      func duration(_ key: String) -> Duration {
+        min(.hours(24), .nanoseconds(max(0, entry.healthCheck[key].int ?? 0)))
+      }
+      image.config.healthCheck = HealthCheck(
+        test: Self.hiddenHealthCheck, interval: duration("Interval"), timeout: duration("Timeout"),
+        startPeriod: duration("StartPeriod"), startInterval: duration("StartInterval"),
+        retries: Int(entry.healthCheck["Retries"].int ?? 0))
+    }
+    return .found(image)
+  }
+
+  /// Removes the settings of a task's container that need the real machine: its storage, log collectors and users.
+  public static func adaptToCapturedSwarm(_ spec: inout ContainerSpec, outcome: CapturedEnvironment.Outcome?) {
+    var config = spec.config.value
+    config.labels[outcomeLabel] = outcome?.rawValue
+    config.user = ""
+    config.env = config.env.map { variable in
+      guard let kept = HiddenValue(variable)?.kept, kept.contains("="), !kept.hasSuffix("=") else { return variable }
+      return kept
+    }
+    if config.healthCheck?.test.contains(where: { HiddenValue($0) != nil }) == true {
+      config.healthCheck?.test = hiddenHealthCheck
+    }
+    var host = spec.host.value
+    host.groupAdd = nil
+    if host.logDriver != "none" { host.logDriver = "" }
+    host.logOptions = [:]
+    host.mounts = host.mounts?.map { mount in
+      var local = mount
+      local.driver = ""
+      local.options = [:]
+      local.details.subpath = ""
+      return local
+    }
+    spec.config = Shared(config)
+    spec.host = Shared(host)
+  }
+
+  /// Returns the program that stands in for a task that ended in the real swarm; nil for any other container.
+  func capturedEnding(of containerNumber: ContainerNumber) -> ResolvedCommand? {
+    guard let outcome = capturedOutcome(of: containerNumber), outcome != .runs else { return nil }
+    let note = "swarmlab: this task \(outcome.rawValue), as its service's tasks did in the captured swarm"
+    let program = SimulatedProgram(
+      prologue: [.print(note), .pause(.seconds(1))], ending: .exit(outcome == .fails ? 1 : 0))
+    return .program(Shared(program))
+  }
+
+  /// Returns why a server stands in for a container's command from the start; nil if the command can be tried.
+  func hiddenCommandReason(of containerNumber: ContainerNumber) -> String? {
+    guard config.captured != nil else { return nil }
+    let commandLine = disk.containers[existing: containerNumber].config.value.commandLine
+    return commandLine.contains { HiddenValue($0) != nil } ? "the capture hides it" : nil
+  }
+
+  /// Returns why a server replaces a main process that has exited; nil if the real one may have exited too.
+  func capturedRunningReason(of containerNumber: ContainerNumber) -> String? {
+    capturedOutcome(of: containerNumber) == .runs ? "it ends here, but ran in the captured swarm" : nil
+  }
+
+  private func capturedOutcome(of containerNumber: ContainerNumber) -> CapturedEnvironment.Outcome? {
+    guard config.captured != nil else { return nil }
+    return disk.containers[existing: containerNumber].config.value.labels[Self.outcomeLabel]
+      .flatMap(CapturedEnvironment.Outcome.init)
+  }
+}

@@ -1,0 +1,99 @@
+import EngineTypes
+import SimBase
+import SwarmModel
+import SwarmStore
+
+/// The tasks, ports and update status that a service had in a captured swarm. They are written in the transaction that
+/// creates the service, so the orchestrators find nothing to add.
+///
+/// **Differs from Docker**, which has no such request. Only a restored lab accepts it.
+public struct RestoredServiceState: Sendable, Equatable {
+  /// The key of this state in the body of `POST /services/create`.
+  public static let key: String = "LabRestoredState"
+
+  /// `Tasks`, `Ports` and `UpdateState`, in the Engine API's terms and with the lab's node IDs.
+  private let json: JSON
+
+  /// Reads the state from a request's body; nil if it has none.
+  public init?(inRequest body: JSON) {
+    json = body[Self.key]
+    if json.fields == nil { return nil }
+  }
+
+  /// Gives a new service its ports and update status.
+  func restore(_ service: inout Service, in store: Store) {
+    // Tasks with an earlier image have version 0.
+    service.specVersion = 1
+    var status = UpdateStatus()
+    status.message = "restored from a captured swarm"
+    status.state = json["UpdateState"] == "paused" ? .paused : .rollbackPaused
+    if json["UpdateState"].string == status.state.apiName { service.updateStatus = status }
+
+    let spec = service.spec.value
+    guard spec.publishesByMesh, let ingress = store.ingressNetwork else { return }
+    var endpoint = ServiceEndpoint()
+    endpoint.spec = spec.endpoint
+    endpoint.ports = spec.endpoint?.ports ?? []
+    // The missing address makes the allocator visit the service, and reserve the ports that it finds.
+    endpoint.virtualIPs = [VirtualIP(network: ingress.value.id, addr: "")]
+    let fixed = Set(endpoint.ports.map { Int64($0.publishedPort) })
+    var assigned = (json["Ports"].array ?? []).filter { !fixed.contains($0["PublishedPort"].int ?? 0) }
+    for (index, port) in endpoint.ports.enumerated() where port.mode == .ingress && port.publishedPort == 0 {
+      let match = assigned.firstIndex {
+        $0["TargetPort"].int == Int64(port.targetPort) && $0["Protocol"].string == port.protocol.apiName
+      }
+      guard let match else { continue }
+      endpoint.ports[index].publishedPort = UInt32(
+        UInt16(clamping: assigned.remove(at: match)["PublishedPort"].int ?? 0))
+    }
+    service.endpoint = endpoint
+  }
+
+  /// Writes the tasks of a new service, at most one for each slot.
+  func createTasks(of service: Service, in tx: inout Transaction, rng: inout SeededRNG) {
+    let mode = service.spec.value.mode
+    var takenSlots: Set<TaskSlotIdentifier> = []
+    for entry in (json["Tasks"].array ?? []).prefix(InputLimits.tasks) {
+      let node = entry["NodeID"].string.flatMap { NodeID($0) }.flatMap { tx.store.nodes.contains($0) ? $0 : nil }
+      let slot = mode.isGlobal ? 0 : UInt64(UInt32(clamping: entry["Slot"].int ?? 0))
+      let slotKey = TaskSlotIdentifier(service: service.id, slot: slot, node: mode.isGlobal ? node : nil)
+      guard node != nil || !mode.isGlobal, takenSlots.insert(slotKey).inserted else { continue }
+      var task = newTask(for: service, slot: slot, node: node, cluster: tx.store.cluster?.value, at: tx.now, rng: &rng)
+      let state = TaskState.allCases.first { $0.apiName == entry["State"].string } ?? .new
+      task.isRestored = state.isTerminal || state >= .assigned && node != nil
+      if state.isTerminal {
+        task.status = TaskStatus(state: state, message: "ended before the capture", at: tx.now)
+        if !mode.isJob || state != .complete { task.desiredState = .shutdown }
+      } else if entry["DesiredState"] == "ready", !mode.isJob {
+        task.desiredState = .ready
+      }
+      if let image = entry["Image"].string, var container = task.spec.container {
+        var earlier = service.spec.value
+        container.image = image
+        earlier.task.runtime = .container(container)
+        task.serviceSpec = Shared(earlier)
+        task.specVersion = 0
+      }
+      tx.put(task, by: .controlAPI)
+    }
+  }
+}
+
+extension RestartSupervisor {
+  /// Takes over the tasks with which a service was created. One that waits for its restart gets its delay, and one that
+  /// was not replaced has used up its attempts.
+  mutating func adoptRestoredTasks(of service: ServiceID, in store: Store, at now: Instant) {
+    for stored in store.tasks(of: service) {
+      let task = stored.value
+      if task.desiredState == .ready { delayStart(of: task, after: task.spec.restartDelay, waitingFor: nil, at: now) }
+      guard task.isRestored, task.desiredState == .shutdown else { continue }
+      let node = task.serviceSpec.value.mode.isGlobal ? task.nodeID : nil
+      let slot = TaskSlotIdentifier(service: service, slot: task.slot, node: node)
+      var earlier = task
+      earlier.meta.createdAt = task.timestamp - .nanoseconds(1)
+      for _ in 0..<min(1_000, task.spec.restart?.maxAttempts ?? 0) {
+        recordRestart(replacement: earlier, in: slot, at: earlier.meta.createdAt)
+      }
+    }
+  }
+}

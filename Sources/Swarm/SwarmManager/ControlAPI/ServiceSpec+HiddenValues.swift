@@ -1,0 +1,52 @@
+import EngineTypes
+import SimBase
+import SwarmModel
+
+extension ServiceSpec {
+  /// Replaces each value with the `HiddenValue` that the stored spec has for it. A restored service then sees no change
+  /// when the file that it was deployed from is deployed again.
+  mutating func keepHiddenValues(of stored: ServiceSpec) {
+    annotations.labels.keepHiddenValues(of: stored.annotations.labels)
+    task.logDriver?.options?.keepHiddenValues(of: stored.task.logDriver?.options)
+    for (index, network) in task.networks.enumerated() where !network.driverOptions.isEmpty {
+      let old = stored.task.networks.first { $0.target == network.target }
+      task.networks[index].driverOptions.keepHiddenValues(of: old?.driverOptions)
+    }
+    guard var container = task.container, let old = stored.task.container else { return }
+    container.labels.keepHiddenValues(of: old.labels)
+    container.env.keepHiddenVariables(of: old.env)
+    container.command.keepHiddenCommand(old.command)
+    container.args.keepHiddenCommand(old.args)
+    container.healthcheck?.test.keepHiddenCommand(old.healthcheck?.test ?? [])
+    for (index, mount) in container.mounts.enumerated() where mount.volumeOptions != nil {
+      let options = old.mounts.first { $0.target == mount.target }?.volumeOptions
+      container.mounts[index].volumeOptions?.labels.keepHiddenValues(of: options?.labels)
+      container.mounts[index].volumeOptions?.driver?.options?.keepHiddenValues(of: options?.driver?.options)
+    }
+    task.runtime = .container(container)
+  }
+}
+
+extension Labels {
+  mutating func keepHiddenValues(of stored: Labels?) {
+    for (key, text) in stored ?? [:] {
+      if let hidden = HiddenValue(text), self[key].map(hidden.matches) == true { self[key] = text }
+    }
+  }
+}
+
+extension [String] {
+  fileprivate mutating func keepHiddenVariables(of stored: [String]) {
+    func name(of variable: String) -> Substring { variable.prefix { $0 != "=" } }
+    let hiddenByName = Dictionary(grouping: stored.filter { HiddenValue($0) != nil }, by: name)
+    if hiddenByName.isEmpty { return }
+    self = map { variable in
+      hiddenByName[name(of: variable)]?.first { HiddenValue($0)?.matches(variable) == true } ?? variable
+    }
+  }
+
+  /// Keeps a stored command only as a whole, so that a changed one is readable and can run.
+  fileprivate mutating func keepHiddenCommand(_ stored: [String]) {
+    if elementsEqual(stored, by: { $0 == $1 || HiddenValue($1)?.matches($0) == true }) { self = stored }
+  }
+}
