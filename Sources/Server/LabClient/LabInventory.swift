@@ -1,3 +1,4 @@
+import EngineAPI
 import EngineTypes
 import SimBase
 
@@ -91,19 +92,9 @@ package struct LabInventory {
         if specs[kind]?[name] == nil { break }
         name = "\(plainName) (\(number))"
       }
-      let fields = Self.replacingIDs(in: object["fields"], by: names)
+      let fields = SpecDifference.replacingIDs(in: object["fields"], by: names)
       specs[kind, default: [:]][name] = SwarmObjectSpec(fields: fields, digest: object["digest"].string)
       if summaries[kind]?[name] == nil { summaries[kind, default: [:]][name] = [("state", "exists")] }
-    }
-  }
-
-  /// Replaces the IDs of networks, configs and secrets in a spec with names, so that two labs can be compared.
-  private static func replacingIDs(in value: JSON, by names: [String: String]) -> JSON {
-    switch value {
-    case .string(let text): .string(names[text] ?? text)
-    case .array(let elements): .array(elements.map { replacingIDs(in: $0, by: names) })
-    case .object(let fields): .object(fields.map { JSON.Field($0.key, replacingIDs(in: $0.value, by: names)) })
-    case .null, .bool, .int, .double: value
     }
   }
 

@@ -25,7 +25,9 @@ extension ExperimentReport {
       "observations": .array(causes.filter { !$0.finding.kind.isWeakness }.map(\.json)),
       "summary": .stringArray(openingSentences), "notMeasured": .stringArray(unmeasured),
       "assumed": .stringArray(assumptions),
-      "images": .array(images), "imageAdvice": .string(imageAdvice), "notCovered": .stringArray(gaps),
+      "images": .array(realPrograms == nil ? images : []), "imageAdvice": .string(imageAdvice),
+      "notCovered": .stringArray(gaps),
+      "realPrograms": realPrograms?.json ?? [],
     ]
   }
 
@@ -45,6 +47,7 @@ extension ExperimentReport {
         }
       }
     }
+    lines += realPrograms?.csvLines ?? []
     return lines.joined(separator: "\r\n") + "\r\n"
   }
 

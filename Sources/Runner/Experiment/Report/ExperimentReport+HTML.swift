@@ -24,6 +24,7 @@ extension ExperimentReport {
       return Self.htmlParagraphs([plan.spec.variant])
         + ApplicationDiagram(of: plan, probeNames: probed, findings: own).svg
     }
+    let lists: String = extraLists.map { Self.htmlListSection(title: $0.title, items: $0.lines) }.joined()
     return """
       <!doctype html>
       <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
@@ -38,7 +39,7 @@ extension ExperimentReport {
       <p class="legend"><i class="up"></i>working <i class="short"></i>fewer replicas <i class="down"></i>down, or losing requests.
       The dots show the outage of each seed.</p>
       \(entries.isEmpty ? "<p>None.</p>" : "<ol>\(entries.joined())</ol>")\(Self.htmlListSection(title: "When a node came back", items: observationLines))
-      <h2>Measured</h2><p>\(measuredLine.markupEscaped)</p>\(tableHTML)
+      \(lists)<h2>Measured</h2><p>\(measuredLine.markupEscaped)</p>\(tableHTML)
       <details><summary>Timelines of all scenarios</summary>\(scenarios.joined(separator: "\n"))</details>
       \(Self.htmlListSection(title: "Why it cannot tell", items: verdict == .cannotTell ? conclusion.reasons : []))\(Self.htmlListSection(title: "Not measured", items: unmeasured))
       \(Self.htmlListSection(title: "Assumed", items: assumptions))\(Self.htmlListSection(title: "Images", items: imageLines + [imageAdvice]))\(Self.htmlListSection(title: "Not covered", items: minorGaps))

@@ -17,9 +17,10 @@ extension ExperimentReport {
       "| " + $0.map { $0.markdownEscaped.replacing("|", with: "\\|") }.joined(separator: " | ") + " |"
     }
     rows.insert("|" + String(repeating: "---|", count: table[0].count), at: 1)
-    let blocks = [
+    let lists: [String] = extraLists.map { "### \($0.title)\n\n" + markdownList($0.lines) }
+    let blocks: [String] = [
       "## " + verdictLine.markdownEscaped, markdownList(openingSentences), entries.isEmpty ? "" : "### Causes",
-      entries.joined(separator: "\n"), "**Measured:** " + measuredLine.markdownEscaped,
+      entries.joined(separator: "\n"), lists.joined(separator: "\n\n"), "**Measured:** " + measuredLine.markdownEscaped,
       unmeasured.isEmpty ? "" : "**Not measured:**\n\n" + markdownList(unmeasured),
       collapsibleSection(
         title: "Results",

@@ -128,6 +128,9 @@ extension ExperimentReport {
         wrapLines(entry.title, firstIndent: "\(index + 1). ", indent: "   ")
           + entry.details.flatMap { wrapLines($0, firstIndent: "   ", indent: "   ") }
       })
+    for list in extraLists {
+      blocks.append([list.title + ":"] + list.lines.flatMap { wrapLines($0, firstIndent: "- ") })
+    }
     var footer = titledParagraph(
       "When a node came back", items: observationLines.map { String($0.dropLast()) }, maxItems: 3)
     footer += wrapLines("Measured: " + measuredLine) + titledParagraph("Not measured", items: unmeasured)
@@ -137,7 +140,10 @@ extension ExperimentReport {
     blocks.append(footer)
     // A command is not wrapped, so that it can be copied.
     let worstRun = entries.first.flatMap { $0.cause.command.isEmpty ? nil : "Open the worst run: " + $0.cause.command }
-    let next = "--describe shows what was inferred, --fix FILE writes the remedies, and --format table has all figures."
+    let next =
+      realPrograms != nil
+      ? "--describe with --containers real prints the corrected description, and --format table has all figures."
+      : "--describe shows what was inferred, --fix FILE writes the remedies, and --format table has all figures."
     blocks.append([worstRun].compactMap { $0 } + wrapLines(next, indent: ""))
     return (blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n").printable
   }

@@ -48,6 +48,7 @@ extension ExperimentReport {
     func formatList(title: String, lines: [String]) -> [String] {
       lines.isEmpty ? [] : [([title] + lines).joined(separator: "\n  ")]
     }
+    for list in extraLists { parts += formatList(title: list.title, lines: list.lines) }
     parts +=
       formatList(title: "Assumed", lines: assumptions)
       + formatList(title: "Images", lines: imageLines + [imageAdvice])

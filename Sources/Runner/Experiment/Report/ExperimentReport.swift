@@ -103,6 +103,8 @@ package struct ExperimentReport {
   let sections: [ScenarioSection]
   /// All findings, in the order of the sections in which each was first seen.
   var causes: [AggregatedFinding] = []
+  /// What the real programs did; nil unless the experiment ran real containers.
+  var realPrograms: RealProgramReport?
 
   /// Aggregates the results of all seeds into a report. `command` maps a scenario's title and a seed to the command
   /// line that opens that run as a lab.
@@ -172,7 +174,12 @@ package struct ExperimentReport {
     }.filter { seen.insert($0).inserted }
   }
 
-  var assumptions: [String] { mergeLinesAcrossVariants(\.assumptions) }
+  /// The titled lists that only some kinds of report have.
+  var extraLists: [(title: String, lines: [String])] { (realPrograms?.sections ?? []).map { ($0.title, $0.lines) } }
+
+  var assumptions: [String] {
+    mergeLinesAcrossVariants { $0.assumptions.filter { realPrograms?.inapplicableAssumptions.contains($0) != true } }
+  }
 
   /// The lines of the report's "Not covered" section.
   var gaps: [String] { unmeasured + minorGaps }
@@ -192,13 +199,14 @@ package struct ExperimentReport {
   }
 
   var imageLines: [String] {
-    mergeLinesAcrossVariants {
+    if realPrograms != nil { return [] }
+    return mergeLinesAcrossVariants {
       $0.images.standIns.map { "\($0.image): \($0.kind.rawValue), listens \($0.startup.tenths) s after its start" }
     }
   }
 
   var imageAdvice: String {
-    plans[0].isReal
+    plans[0].isReal || realPrograms != nil
       ? "The images were real, and so were their start-up times."
       : "No real program ran. A generic stand-in answers 200 while the services that it needs do. Set start-up times with "
         + "--startup 20s or --startup IMAGE=20s, and see --describe for the rest."

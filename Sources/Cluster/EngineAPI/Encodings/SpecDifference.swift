@@ -1,14 +1,29 @@
 import EngineTypes
 
 /// A value that differs between two JSON documents.
-struct SpecDifference: Equatable {
+package struct SpecDifference: Equatable {
   /// The value's path, such as `Spec.EndpointSpec.Ports[0].Protocol`.
-  let path: String
+  package let path: String
   /// The value in each of the two documents, or nil where it is absent.
-  let values: [String?]
+  package let values: [String?]
+
+  package init(path: String, values: [String?]) {
+    self.path = path
+    self.values = values
+  }
+
+  /// Replaces the IDs of networks, configs and secrets in a spec with names, so that two specs can be compared.
+  package static func replacingIDs(in value: JSON, by names: [String: String]) -> JSON {
+    switch value {
+    case .string(let text): .string(names[text] ?? text)
+    case .array(let elements): .array(elements.map { replacingIDs(in: $0, by: names) })
+    case .object(let fields): .object(fields.map { JSON.Field($0.key, replacingIDs(in: $0.value, by: names)) })
+    case .null, .bool, .int, .double: value
+    }
+  }
 
   /// Returns all differences in document order. An array that contains no objects is compared as one value.
-  static func differences(between a: JSON, and b: JSON, at path: String = "") -> [SpecDifference] {
+  package static func differences(between a: JSON, and b: JSON, at path: String = "") -> [SpecDifference] {
     if a == b { return [] }
     let present = [a, b].filter { !$0.isNull }
     var seen: Set<String> = []
