@@ -278,6 +278,7 @@ extension Engine {
   /// Builds the persona (simulated behaviour) of an image, without reading or updating the cache.
   func makeImagePersona(ofImage id: ImageID) -> Persona {
     let image = disk.images[id]
+    if let image, image.isReal { return modelPersona(ofRealImage: image) }
     var persona = config.library.value.persona(named: image?.persona ?? "", tag: image?.personaTag)
     if let image, image.isLocallyCreated { _ = adaptPersonaToLocalImage(&persona, of: image, named: []) }
     return persona

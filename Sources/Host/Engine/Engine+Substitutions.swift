@@ -40,6 +40,10 @@ extension Engine {
   mutating func resolveCommandOrFallbackServer(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError)
     -> (launch: ResolvedCommand, substitutionReason: String?)
   {
+    if let ending = capturedEnding(of: containerNumber) { return (ending, nil) }
+    if let reason = hiddenCommandReason(of: containerNumber) {
+      return (fallbackServerCommand(for: containerNumber), reason)
+    }
     do throws(EngineError) {
       return (try resolveCommand(of: containerNumber, at: now), nil)
     } catch {
@@ -86,7 +90,7 @@ extension Engine {
     let missing = memory.running[existing: containerNumber].substitutions.firstMissingFeature
     guard
       let reason = missing ?? placeholderScriptMessage(for: commandLine, in: containerNumber)
-        ?? Self.launchFailureReason(forExitCode: code)
+        ?? Self.launchFailureReason(forExitCode: code) ?? capturedRunningReason(of: containerNumber)
     else { return false }
     replaceMainProcessWithServer(of: containerNumber, reason: reason, at: now)
     return true

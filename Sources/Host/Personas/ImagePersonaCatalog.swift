@@ -24,6 +24,10 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
   /// The addresses of simulated servers outside the cluster, such as file servers and log collectors. Each is `HOST` or
   /// `HOST:PORT`.
   public var outsideServers: [String] = []
+  /// What is known about the captured swarm from which the lab was restored.
+  public var captured: CapturedEnvironment?
+  /// Whether a container exits when a start check of its image fails. If false, the failure is only reported.
+  public var enforcesStartChecks: Bool = true
 
   /// Creates a catalog of the built-in images. Unless `isStrict` is set, any other name gets a generic image.
   public init(isStrict: Bool = false) {
@@ -47,10 +51,12 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
     var library = ImagePersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)
     library.startups = startups
     library.standIns = standIns
+    library.enforcesStartChecks = enforcesStartChecks
     engine.library = Shared(library)
     engine.preinstalledImages =
       entries.flatMap(\.preloadedReferences) + preloaded.compactMap { try? ImageReference($0) }
     engine.outsideServers = outsideServers
+    engine.captured = captured.map { Shared($0) }
     return engine
   }
 }

@@ -26,6 +26,9 @@ public struct ImagePersonaLibrary: Sendable {
   /// Whether images get realistic file owners, modes and configuration files instead of a minimal set of files. It is
   /// false only in simulations restored from a save file older than format version 4.
   public var hasDetailedFiles = true
+  /// Whether a container exits when a start check of its image fails. It is false where the lab may lack the settings
+  /// or the data folder: in experiments, in captured swarms, and in labs that were created before the checks existed.
+  public var enforcesStartChecks: Bool = true
 
   /// Overrides of the server startup time, by persona name.
   public var startups: SortedMap<String, Duration> = [:]

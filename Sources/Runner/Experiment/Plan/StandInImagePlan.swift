@@ -54,6 +54,7 @@ package struct StandInImagePlan: Sendable {
     }
     catalog.outsideServers = outsideServers
     catalog.standIns = behaviors
+    catalog.enforcesStartChecks = false
     let library = catalog.engine.library.value
     var unused = Set(spec.startups.keys).subtracting([""])
     for image in Set(images).sorted() {

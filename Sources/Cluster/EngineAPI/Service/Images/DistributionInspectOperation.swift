@@ -40,6 +40,11 @@ struct DistributionInspectOperation: PendingAPIOperation {
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {
         let image = try node.engine.imageFromRegistryReply(reply, for: reference)
+        if let recorded = SimulatedAPIResponse.capturedDistribution(
+          of: image, named: reference, config: node.engine.config)
+        {
+          return context.respond(recorded)
+        }
         context.respond(.jsonResponse { $0.writeDistributionInspectResponse(of: image) })
       } catch {
         context.respond(.errorResponse(DistributionInspectOperation.registryError(error)))
