@@ -30,7 +30,7 @@ func refusal(_ request: EngineRequest) -> (status: Int, message: String)? {
       ("GET", "/_ping", "ping"), ("HEAD", "/_ping", "ping"), ("GET", "/v1.51/_ping", "ping"),
       ("GET", "/version", "version"), ("GET", "/info", "info"),
       ("GET", "/events", "system(EngineAPI.SystemAPICall.events"),
-      ("GET", "/system/df?type=image", "diskUsage([EngineAPI.DiskUsageKind.image])"),
+      ("GET", "/system/df?type=image", "diskUsage([EngineAPI.DiskUsageKind.image], isVerbose: false)"),
       ("POST", "/swarm/leave?force=1", "leave(force: true)"), ("GET", "/swarm", "ControlAPIRequest.getCluster"),
       ("GET", "/swarm/unlockkey", "getUnlockKey"), ("GET", "/nodes", "listNodes"),
       ("GET", "/nodes/n1", #"getNode("n1")"#),

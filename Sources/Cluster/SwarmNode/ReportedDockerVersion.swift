@@ -1,11 +1,8 @@
 import Engine
 import SwarmModel
 
-/// The Docker version and plugins that simulated engines report.
+/// The plugins that simulated engines report.
 public enum ReportedDockerVersion {
-  /// The engine's version.
-  public static let current = "28.5.2"
-
   /// The built-in network drivers.
   public static let networkDrivers = ["bridge", "host", "ipvlan", "macvlan", "null", "overlay"]
 

@@ -7,7 +7,7 @@ extension SwarmNode {
   public func makeNodeDescription() -> NodeDescription {
     var description = NodeDescription()
     description.hostname = hostname
-    description.architecture = "x86_64"
+    description.architecture = engine.architecture.kernelName
     description.os = "linux"
     description.resources.nanoCPUs = Int64(engine.config.cpus) * 1_000_000_000
     description.resources.memoryBytes = Int64(engine.config.memory)
@@ -23,7 +23,7 @@ extension SwarmNode {
       let parts = label.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
       description.engineLabels[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
     }
-    description.engineVersion = ReportedDockerVersion.current
+    description.engineVersion = engine.dockerVersion.release.number
     description.plugins = ReportedDockerVersion.builtInPluginsPlusVolumeDrivers(engine.volumeDrivers)
     description.trust = swarm?.identity?.trust ?? NodeTLSInfo()
     applyCapturedFacts(to: &description)

@@ -337,7 +337,7 @@ public struct World: Sendable {
       }
       replaySkippedHealthChecks(of: host)
       let request = resolvingManagerNames(in: request, at: host)
-      let routed = EngineRouter.route(request)
+      let routed = EngineRouter.route(request, serving: self[host].engine.config.daemon.apiVersions)
       if host == laptop { exposeDockerDataRoot(forCopyRequest: routed.call) }
       mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, out in
         slot.service.beginRequest(id, request, routed: routed, on: &slot.node, at: now, into: &out)

@@ -12,9 +12,9 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
     parts = text.split(separator: ".", omittingEmptySubsequences: false).map { Int($0) ?? 0 }
   }
 
-  /// The newest supported API version. It is also used for a request whose path has no version.
-  public static let newest = APIVersion("1.51")
-  /// The oldest version that is served.
+  /// The newest API version of the default engine.
+  public static let newest: APIVersion = EngineVersion.default.release.newestAPI
+  /// The oldest version that any engine can be configured to serve.
   public static let oldest = APIVersion("1.24")
 
   /// Compares two versions component by component.
@@ -30,20 +30,23 @@ public struct APIVersion: Sendable, Comparable, CustomStringConvertible {
   /// Returns whether all components are equal; a missing component counts as 0.
   public static func == (a: APIVersion, b: APIVersion) -> Bool { !(a < b) && !(b < a) }
 
+  /// Returns whether this supported version is 1.`minor` or later, without parsing another version.
+  public func isAtLeast(minor: Int) -> Bool { component(at: 1) >= minor }
+
   private func component(at index: Int) -> Int { index < parts.count ? parts[index] : 0 }
 
   /// Throws if this API version is not supported.
-  public func checkSupported() throws(APIError) {
-    if self < .oldest {
+  public func checkSupported(in range: ClosedRange<APIVersion>) throws(APIError) {
+    if self < range.lowerBound {
       throw APIError(
         .invalidParameter,
-        "client version \(description) is too old. Minimum supported API version is \(APIVersion.oldest), "
+        "client version \(description) is too old. Minimum supported API version is \(range.lowerBound), "
           + "please upgrade your client to a newer version")
     }
-    if self > .newest {
+    if self > range.upperBound {
       throw APIError(
         .invalidParameter,
-        "client version \(description) is too new. Maximum supported API version is \(APIVersion.newest)")
+        "client version \(description) is too new. Maximum supported API version is \(range.upperBound)")
     }
   }
 }

@@ -65,6 +65,9 @@ extension Engine {
     var texts = settings.values.keys.filter { !(harmless + modelled).contains($0) }.map {
       "dockerd's `\($0)` has no effect"
     }
+    if let text = settings["lab-engine-version"], let note = dockerVersion.substitutionNote(for: text) {
+      texts.append(String(note.dropLast()))
+    }
     texts += settings.unknownFlags.map { "a real dockerd would refuse `\($0)`" }
     if config.hostsMachines || disk.machineFiles.isUnmodifiedCopy(of: EnginePersistentState.freshMachine) {
       return texts

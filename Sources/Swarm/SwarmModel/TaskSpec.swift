@@ -86,7 +86,7 @@ public struct ResourceRequirements: Sendable, Equatable, Archivable {
   public var limits: Resources?
   /// The resources that the scheduler reserves for the task on its node; nil if absent.
   public var reservations: Resources?
-  /// The limit on memory plus swap, in bytes; nil if absent.
+  /// The swap on top of the memory limit, in bytes, or -1 for unlimited; nil if absent.
   public var swapBytes: Int64?
   /// How eagerly memory is swapped out; nil if absent.
   public var memorySwappiness: Int64?

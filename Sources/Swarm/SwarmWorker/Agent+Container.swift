@@ -58,6 +58,11 @@ extension Agent {
     return container
   }
 
+  private var appliesSwapOptions: Bool {
+    let version = EngineVersion(nearestTo: nodeObject?.value.description?.engineVersion ?? "") ?? .default
+    return version.release.appliesServiceSwapOptions
+  }
+
   private func makeHostConfig(for task: SwarmTask, expandedSpec spec: TaskContainerSpec) -> HostConfig {
     var host = HostConfig()
     if task.networks.contains(where: {
@@ -92,6 +97,13 @@ extension Agent {
       // As much swap again as memory.
       host.memorySwap = limits.memoryBytes.saturatingMultiply(2)
       if limits.pids > 0 { host.pidsLimit = limits.pids }
+      if let swap = task.spec.resources?.swapBytes, swap >= -1, appliesSwapOptions {
+        let (sum, overflows) = limits.memoryBytes.addingReportingOverflow(swap)
+        host.memorySwap = swap == -1 || overflows ? -1 : sum
+      }
+      if let swappiness = task.spec.resources?.memorySwappiness, swappiness != -1, appliesSwapOptions {
+        host.memorySwappiness = swappiness
+      }
     }
     if !spec.mounts.isEmpty { host.mounts = spec.mounts.map { makeEngineMount($0) } }
     let hostPorts = (task.endpoint?.ports ?? []).filter { $0.mode == .host }

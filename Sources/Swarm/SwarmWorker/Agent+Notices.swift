@@ -1,4 +1,5 @@
 import Engine
+import EngineTypes
 import SimBase
 import SwarmModel
 
@@ -25,7 +26,12 @@ extension Agent {
     case .pulled(let pull, let error):
       guard let id = byPull.removeValue(pull) else { return }
       if let error { out.post(.log(DaemonLogError("pulling image failed", cause: error.message))) }
-      createContainer(for: id, at: now, engine: &engine, into: &out)
+      if let error, let message = taskError(forPullError: error, of: id, engine: engine) {
+        tasks.update(id) { $0.work = .idle }
+        failTask(id, error: message, at: now, engine: engine, into: &out)
+      } else {
+        createContainer(for: id, at: now, engine: &engine, into: &out)
+      }
       runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
     case .started(let container):
       guard let id = byContainer[container], tasks[id]?.work == .starting else { return }
@@ -82,5 +88,15 @@ extension Agent {
     case .idle, .awaitingNetworks, .pulling, .retrying, nil: return
     }
     runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
+  }
+}
+
+extension Agent {
+  /// Returns the error with which a failed pull rejects a task; nil if the task goes on to create its container.
+  private func taskError(forPullError error: EngineError, of id: TaskID, engine: Engine) -> String? {
+    guard engine.dockerVersion.release.reportsPullErrorInTask, let image = tasks[id]?.task.value.spec.container?.image,
+      (try? engine.findImage(image)) == nil, let reference = try? ImageReference(image)
+    else { return nil }
+    return engine.message(ofPullError: error, for: reference)
   }
 }

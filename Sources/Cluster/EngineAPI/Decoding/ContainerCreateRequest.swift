@@ -46,7 +46,10 @@ struct ContainerCreateRequest {
     warnings += try hostFields.blockIOWeightWarnings()
     try enforceOldAPINetworkLimits(for: version)
     if let warning = host.volumeDriverWarning(for: version) { warnings.append(warning) }
-    if let warning = try moveMACAddressToEndpoint(try fields.embedded.decodeString("MacAddress"), for: version) {
+    if version.isAtLeast(minor: 52), let warning = hostFields.emptyPortBindingsWarning { warnings.append(warning) }
+    // API 1.52 dropped the container-wide address.
+    let macAddress: String = version.isAtLeast(minor: 52) ? "" : try fields.embedded.decodeString("MacAddress")
+    if let warning = try moveMACAddressToEndpoint(macAddress, for: version) {
       warnings.append(warning)
     }
     if let warning = try moveInterfaceSysctlsToEndpoint(for: version) { warnings.append(warning) }
@@ -54,6 +57,13 @@ struct ContainerCreateRequest {
 }
 
 extension JSONObjectDecoder {
+  fileprivate var emptyPortBindingsWarning: String? {
+    let ports: [String] = sortedEntries(forKey: "PortBindings").filter { ($0.value.array ?? []).isEmpty }.map(\.key)
+    if ports.isEmpty { return nil }
+    return "Following container port(s) have an empty list of port-bindings: \(ports.joined(separator: ", ")). "
+      + "Such bindings will be discarded in a future version."
+  }
+
   /// Returns a warning for each block I/O weight setting in the request, because the simulated kernel ignores them.
   ///
   /// Source: moby/moby `daemon/daemon_unix.go` (`verifyPlatformContainerResources`), a kernel without block I/O

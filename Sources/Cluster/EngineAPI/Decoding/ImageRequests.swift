@@ -168,8 +168,11 @@ public struct EventsQuery: Sendable, Equatable {
   public var until: Instant?
   /// The event filters. An unknown filter name is not an error.
   public var filters: FilterArguments
+  /// The client's `Accept` header.
+  var accept: String
 
-  init(_ query: URLQuery) throws(APIError) {
+  init(_ query: URLQuery, accept: String) throws(APIError) {
+    self.accept = accept
     since = try TimeParameterParser.parseInstant(query["since"])
     until = try TimeParameterParser.parseInstant(query["until"])
     if let since, let until, until < since {

@@ -48,6 +48,12 @@ extension ResourceRequirements {
       try Resources(fields)
     }
     reservations?.pids = 0
+    guard version.isAtLeast(minor: 52) else { return }
+    swapBytes = try fields.decodeOptionalInt("SwapBytes")
+    memorySwappiness = try fields.decodeOptionalInt("MemorySwappiness")
+    if swapBytes != nil, limits?.memoryBytes ?? 0 == 0 {
+      throw .conversion("memory swap provided, but no memory-limit was set")
+    }
   }
 }
 

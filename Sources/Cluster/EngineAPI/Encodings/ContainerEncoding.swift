@@ -104,7 +104,7 @@ struct ContainerResponseModel {
 
 extension JSONWriter {
   /// Writes a container as `GET /containers/json` lists it, with its writable and total sizes if given.
-  mutating func writeContainerSummary(_ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?) {
+  mutating func writeContainerSummary(_ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?, for version: APIVersion) {
     let container = view.container
     object { writer in
       writer.field("Id", container.id.description)
@@ -122,6 +122,12 @@ extension JSONWriter {
       writer.field("State", container.state.status.text)
       writer.field("Status", view.status)
       writer.object("HostConfig") { $0.field("NetworkMode", container.host.value.effectiveNetworkMode) }
+      if version.isAtLeast(minor: 52) {
+        writer.object("Health") { writer in
+          writer.field("Status", container.health?.status.text ?? "none")
+          writer.field("FailingStreak", container.health?.failingStreak ?? 0)
+        }
+      }
       writer.object("NetworkSettings") { writer in
         writer.object("Networks") { $0.writeEndpoints(view, isForContainerList: true) }
       }

@@ -6,7 +6,8 @@ import Workloads
 
 extension JSONWriter {
   /// Writes a container as `GET /containers/{id}/json` returns it.
-  mutating func writeContainer(_ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?) {
+  mutating func writeContainer(_ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?, for version: APIVersion) {
+    let isInContainerd = view.engine.config.daemon.usesContainerdImageStore
     let container = view.container
     let directory = "/var/lib/docker/containers/\(container.id)"
     object { writer in
@@ -25,7 +26,7 @@ extension JSONWriter {
       writer.field("LogPath", isInFile ? "\(directory)/\(container.id)-json.log" : "")
       writer.field("Name", "/" + container.name)
       writer.field("RestartCount", container.state.restartCount)
-      writer.field("Driver", "overlay2")
+      writer.field("Driver", isInContainerd ? "overlayfs" : "overlay2")
       writer.field("Platform", "linux")
       writer.field("MountLabel", "")
       writer.field("ProcessLabel", "")
@@ -34,14 +35,18 @@ extension JSONWriter {
         "ExecIDs", strings: view.engine.runningExecIDs(in: container.id).map(\.description))
       let links = view.engine.legacyLinks(of: container).map { "/\($0.target.name):/\(container.name)/\($0.alias)" }
       writer.object("HostConfig") { $0.writeHostConfig(container.host.value, links: links) }
-      writer.object("GraphDriver") { $0.writeGraphDriver(id: container.id.description, isContainer: true) }
+      if isInContainerd, version.isAtLeast(minor: 52) {
+        writer.object("Storage") { $0.object("RootFS") { $0.object("Snapshot") { $0.field("Name", "overlayfs") } } }
+      } else {
+        writer.object("GraphDriver") { $0.writeGraphDriver(id: container.id.description, isContainer: true, isInContainerd: isInContainerd) }
+      }
       if let sizes {
         writer.field("SizeRw", sizes.own)
         writer.field("SizeRootFs", sizes.all)
       }
       writer.writeObjectArray("Mounts", view.mounts) { $0.writeMountPoint($1) }
-      writer.object("Config") { $0.writeContainerConfig(container) }
-      writer.object("NetworkSettings") { $0.writeNetworkSettings(view) }
+      writer.object("Config") { $0.writeContainerConfig(container, for: version) }
+      writer.object("NetworkSettings") { $0.writeNetworkSettings(view, for: version) }
     }
   }
 
@@ -78,7 +83,11 @@ extension JSONWriter {
 
   /// Writes the `GraphDriver` storage paths of a container or image. The paths are made up from the ID; no such files
   /// exist.
-  mutating func writeGraphDriver(id: String, isContainer: Bool) {
+  mutating func writeGraphDriver(id: String, isContainer: Bool, isInContainerd: Bool) {
+    if isInContainerd {
+      writeNullField("Data")
+      return field("Name", "overlayfs")
+    }
     let root = "/var/lib/docker/overlay2/\(SHA256.hexDigest("layer \(id)"))"
     object("Data") { writer in
       if isContainer {
@@ -92,7 +101,7 @@ extension JSONWriter {
     field("Name", "overlay2")
   }
 
-  private mutating func writeContainerConfig(_ container: Container) {
+  private mutating func writeContainerConfig(_ container: Container, for version: APIVersion) {
     let config = container.config.value
     field("Hostname", container.hostname)
     field("Domainname", config.domainname)
@@ -111,7 +120,7 @@ extension JSONWriter {
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
     writeNonEmptyArrayOrNull("Entrypoint", strings: config.entrypoint)
-    writeNullField("OnBuild")
+    if !version.isAtLeast(minor: 52) { writeNullField("OnBuild") }
     field("Labels", container.labels)
     writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
     if let seconds = config.stopTimeoutSeconds { field("StopTimeout", seconds) }
@@ -143,15 +152,21 @@ extension JSONWriter {
     writeUnlessZero("Retries", Int64(check.retries))
   }
 
-  private mutating func writeNetworkSettings(_ view: ContainerResponseModel) {
+  private mutating func writeNetworkSettings(_ view: ContainerResponseModel, for version: APIVersion) {
     let sandbox = view.sandbox
-    let bridge = view.networkEndpoints.first { $0.record.map { $0.isPredefined && $0.driver == "bridge" } ?? false }
-    let address = bridge?.endpoint.address
-    let id = view.container.id
-    field("Bridge", "")
+    let hasLegacyFields = !version.isAtLeast(minor: 52)
+    if hasLegacyFields { field("Bridge", "") }
     field("SandboxID", sandbox?.description ?? "")
     field("SandboxKey", sandbox.map { "/var/run/docker/netns/\($0.short)" } ?? "")
     object("Ports") { $0.writePublishedPorts(view) }
+    if hasLegacyFields { writeLegacyNetworkSettings(view) }
+    object("Networks") { $0.writeEndpoints(view, isForContainerList: false) }
+  }
+
+  private mutating func writeLegacyNetworkSettings(_ view: ContainerResponseModel) {
+    let bridge = view.networkEndpoints.first { $0.record.map { $0.isPredefined && $0.driver == "bridge" } ?? false }
+    let address = bridge?.endpoint.address
+    let id = view.container.id
     field("HairpinMode", false)
     field("LinkLocalIPv6Address", "")
     field("LinkLocalIPv6PrefixLen", 0)
@@ -166,7 +181,6 @@ extension JSONWriter {
     field("IPPrefixLen", address == nil ? 0 : bridge?.record?.subnet?.prefixLength ?? 0)
     field("IPv6Gateway", "")
     field("MacAddress", bridge?.endpoint.macAddress(in: id, isOverlay: false) ?? "")
-    object("Networks") { $0.writeEndpoints(view, isForContainerList: false) }
   }
 
   private mutating func writePublishedPorts(_ view: ContainerResponseModel) {

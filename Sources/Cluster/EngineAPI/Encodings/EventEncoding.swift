@@ -31,11 +31,11 @@ public struct EventMessage: Sendable, Equatable {
     self.instant = instant
   }
 
-  /// The event encoded as one line of JSON, including the newline.
-  public var line: DatePlaceholderBuffer {
+  /// The event encoded as one line of JSON, including the newline. API 1.52 dropped `status`, `id` and `from`.
+  public func line(for version: APIVersion) -> DatePlaceholderBuffer {
     var writer = JSONWriter()
     writer.object { writer in
-      if type == "container" || type == "image" {
+      if type == "container" || type == "image", !version.isAtLeast(minor: 52) {
         writer.field("status", action)
         writer.field("id", id)
         if type == "container" { writer.writeUnlessEmpty("from", attributes["image"] ?? "") }

@@ -16,17 +16,20 @@ struct ImageResponseModel {
   let containers: Int
   /// When the image was last tagged; nil if it was only pulled by digest.
   let taggedAt: Instant?
+  let isInContainerd: Bool
 
   init(_ image: Image, _ engine: Engine) {
     self.image = image
     (tags, digests) = engine.tagsAndDigests(of: image.id)
     containers = engine.containerCount(usingImage: image.id)
+    isInContainerd = engine.config.daemon.usesContainerdImageStore
     taggedAt = engine.lastTagTime(image.id)
   }
 
   private init(_ view: ImageResponseModel, tags: [String], digests: [String]) {
     image = view.image
     containers = view.containers
+    isInContainerd = view.isInContainerd
     taggedAt = view.taggedAt
     self.tags = tags
     self.digests = digests
@@ -80,26 +83,30 @@ extension JSONWriter {
   /// Writes an image as `GET /images/{name}/json` returns it.
   mutating func writeImage(_ view: ImageResponseModel, for version: APIVersion) {
     let image = view.image
+    let keepsEmpty = !version.isAtLeast(minor: 52)
     object { writer in
       writer.field("Id", "sha256:\(image.id)")
       writer.field("RepoTags", view.tags)
       writer.field("RepoDigests", view.digests)
-      writer.field("Parent", image.parentText)
-      writer.field("Comment", image.comment)
+      if keepsEmpty || !image.parentText.isEmpty { writer.field("Parent", image.parentText) }
+      if keepsEmpty || !image.comment.isEmpty { writer.field("Comment", image.comment) }
       if let date = image.foreignDate { writer.field("Created", date) } else { writer.field("Created", image.created) }
       if version < APIVersion("1.45") { writer.object("ContainerConfig") { $0.writeEmptyContainerConfig() } }
-      writer.field("DockerVersion", image.dockerVersion)
-      writer.field("Author", image.author)
+      if keepsEmpty || !image.dockerVersion.isEmpty { writer.field("DockerVersion", image.dockerVersion) }
+      if keepsEmpty || !image.author.isEmpty { writer.field("Author", image.author) }
       writer.field("Architecture", "amd64")
       writer.field("Os", "linux")
       writer.field("Size", image.size)
       if version < APIVersion("1.44") { writer.field("VirtualSize", image.size) }
-      writer.object("GraphDriver") { $0.writeGraphDriver(id: image.id.description, isContainer: false) }
+      if keepsEmpty || !view.isInContainerd {
+writer.object("GraphDriver") { $0.writeGraphDriver(id: image.id.description, isContainer: false, isInContainerd: view.isInContainerd) }
+}
       writer.object("RootFS") { writer in
         writer.field("Type", "layers")
         writer.field("Layers", image.layers.map { "sha256:\($0.digest)" })
       }
       writer.object("Metadata") { $0.writeDateOrZeroTime("LastTagTime", view.taggedAt) }
+      guard keepsEmpty else { return writer.object("Config") { $0.writeImageConfigWithoutEmptyFields(view) } }
       // Older API versions also get unused container fields. Docker builds this object from a map, so keys are sorted.
       writer.field("Config") { writer in
         writer.writeSortedObject { writer in
@@ -146,6 +153,23 @@ extension JSONWriter {
     field("User", config.user)
     writeVolumePaths(config.volumes)
     field("WorkingDir", config.workingDirectory)
+  }
+
+  /// Writes the image's default container settings as API 1.52 does, in the order of the OCI specification.
+  private mutating func writeImageConfigWithoutEmptyFields(_ view: ImageResponseModel) {
+    let config = view.image.config
+    writeUnlessEmpty("User", config.user)
+    writeExposedPorts(config.exposedPorts)
+    writeUnlessEmpty("Env", config.env)
+    writeUnlessEmpty("Entrypoint", config.entrypoint ?? [])
+    writeUnlessEmpty("Cmd", config.command ?? [])
+    if !config.volumes.isEmpty { writeVolumePaths(config.volumes) }
+    writeUnlessEmpty("WorkingDir", config.workingDirectory)
+    writeUnlessEmpty("Labels", view.labels)
+    writeUnlessEmpty("StopSignal", config.stopSignal ?? "")
+    if let check = config.healthCheck { object("Healthcheck") { $0.writeHealthCheck(check) } }
+    writeUnlessEmpty("OnBuild", config.triggers)
+    writeUnlessEmpty("Shell", config.shell ?? [])
   }
 
   /// Writes the untagged names and deleted IDs that an image removal produced.

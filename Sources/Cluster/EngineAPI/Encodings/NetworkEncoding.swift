@@ -100,6 +100,10 @@ public struct NetworkResponseModel: Sendable, Equatable {
   public var peers: [Peer] = []
   /// The services on the network, by name; left out where there are none.
   var services: [NetworkInspectServiceEntry] = []
+  /// The allocated addresses that `Status` counts; nil to leave that field out.
+  var allocatedAddresses: [String]?
+  /// Whether `Containers` is written. Lists lack it from API 1.52 on.
+  var listsContainers: Bool = true
 
   /// Creates an unnamed local network with default settings.
   public init() {}
@@ -148,7 +152,7 @@ extension JSONWriter {
       writer.field("Ingress", network.isIngress)
       writer.object("ConfigFrom") { $0.field("Network", network.configFrom) }
       writer.field("ConfigOnly", network.isConfigOnly)
-      writer.writeEndpoints(network.containers)
+      if network.listsContainers { writer.writeEndpoints(network.containers) }
       writer.writeStringMapOrNull("Options", map: network.options)
       writer.writeStringMapOrNull("Labels", map: network.labels)
       writer.writeUnlessEmpty("Peers", network.peers) { writer, peer in
@@ -156,6 +160,9 @@ extension JSONWriter {
         writer.field("IP", peer.address)
       }
       if !network.services.isEmpty { writer.object("Services") { $0.writeNetworkServices(network.services) } }
+      if let allocated = network.allocatedAddresses {
+        writer.object("Status") { $0.object("IPAM") { $0.writeAddressCounts(of: network.subnets ?? [], allocated: allocated) } }
+      }
     }
   }
 

@@ -47,6 +47,8 @@ extension JSONWriter {
     writeIfPresent("Resources", spec.resources) { writer, resources in
       writer.writeIfPresent("Limits", resources.limits) { $0.writeResources($1) }
       writer.writeIfPresent("Reservations", resources.reservations) { $0.writeResources($1) }
+      if let bytes = resources.swapBytes { writer.field("SwapBytes", bytes) }
+      if let swappiness = resources.memorySwappiness { writer.field("MemorySwappiness", swappiness) }
     }
     writeIfPresent("RestartPolicy", spec.restart) { writer, policy in
       writer.field("Condition", policy.condition.apiName)

@@ -230,7 +230,7 @@ public enum SystemAPICall: Sendable {
   /// Streams engine events.
   case events(EventsQuery)
   /// Reports the disk usage of these object types.
-  case diskUsage([DiskUsageKind])
+  case diskUsage([DiskUsageKind], isVerbose: Bool)
   /// Checks credentials at a registry.
   case login(user: String, password: String, server: String)
   /// Prunes the build cache.

@@ -14,15 +14,18 @@ struct EngineAPIRoute: Sendable {
 
   let method: String
   let pattern: String
+  /// The API version that added the route, if an engine can lack it.
+  let firstVersion: APIVersion?
   private let pieces: [PatternPart]
   let makeCall: @Sendable (RequestParameterDecoder) throws(RequestDecodingError) -> EngineAPICall
 
   init(
-    _ method: String, _ pattern: String,
+    _ method: String, _ pattern: String, since firstVersion: APIVersion? = nil,
     _ makeCall: @escaping @Sendable (RequestParameterDecoder) throws(RequestDecodingError) -> EngineAPICall
   ) {
     self.method = method
     self.pattern = pattern
+    self.firstVersion = firstVersion
     self.makeCall = makeCall
     pieces = pattern.split(separator: "/", omittingEmptySubsequences: false).dropFirst().map { part in
       switch part {

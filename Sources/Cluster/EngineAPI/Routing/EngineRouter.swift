@@ -10,7 +10,7 @@ public struct DecodedAPIRequest: Sendable {
 }
 
 /// Routes and decodes Engine API requests. The router has no access to a node, so it rejects only the requests that are
-/// invalid on any node.
+/// invalid on any node with the same API versions.
 ///
 /// An unknown path and a wrong method on a known path both give `page not found`.
 ///
@@ -28,13 +28,13 @@ public enum EngineRouter {
     systemRoutes + pluginRoutes + swarmRoutes + networkRoutes + containerRoutes + imageRoutes
 
   /// Finds the route for a request and decodes its parameters.
-  public static func route(_ request: EngineRequest) -> DecodedAPIRequest {
+  public static func route(_ request: EngineRequest, serving served: ClosedRange<APIVersion> = APIVersion.oldest...APIVersion.newest) -> DecodedAPIRequest {
     let target = HTTPRequestTarget(request.target)
-    let version = target.version ?? .newest
-    return DecodedAPIRequest(version: version, call: decodeCall(request, target: target, version: version))
+    let version = target.version ?? served.upperBound
+    return DecodedAPIRequest(version: version, call: decodeCall(request, target: target, version: version, served: served))
   }
 
-  private static func decodeCall(_ request: EngineRequest, target: HTTPRequestTarget, version: APIVersion)
+  private static func decodeCall(_ request: EngineRequest, target: HTTPRequestTarget, version: APIVersion, served: ClosedRange<APIVersion>)
     -> EngineAPICall
   {
     if request.method == "OPTIONS" { return .answered(.emptyResponse()) }
@@ -48,7 +48,8 @@ public enum EngineRouter {
     let segments = target.path.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
     for route in table[String(segments.first ?? "")] ?? [] where route.method == request.method {
       guard let names = route.placeholderValues(matchingPath: Array(segments)) else { continue }
-      do throws(APIError) { try version.checkSupported() } catch {
+      if let first = route.firstVersion, first > served.upperBound { continue }
+      do throws(APIError) { try version.checkSupported(in: served) } catch {
         return .answered(.unsupportedVersionResponse(for: version, error: error))
       }
       do throws(RequestDecodingError) {

@@ -20,6 +20,9 @@ extension EngineRouter {
       if !options.stdout && !options.stderr {
         throw .refused(APIError(.invalidParameter, "Bad parameters: you must choose at least one stream"))
       }
+      if input.version.isAtLeast(minor: 54), !input.query["format"].isEmpty {
+        throw .refused(APIError(.notImplemented, "swarmlab does not model the experimental parameter `format`"))
+      }
       return .container(.logs(input.name, options))
     },
     EngineAPIRoute("GET", "/containers/{*}/top") { input throws(RequestDecodingError) in

@@ -30,6 +30,9 @@ extension EngineRouter {
       .image(.inspect(input.name, platform: input.version < APIVersion("1.49") ? "" : input.query["platform"]))
     },
     EngineAPIRoute("GET", "/images/{*}/history") { input throws(RequestDecodingError) in .image(.history(input.name)) },
+    EngineAPIRoute("GET", "/images/{*}/attestations", since: APIVersion("1.55")) { _ throws(RequestDecodingError) in
+      throw .refused(APIError(.notImplemented, "swarmlab does not model the attestations of images"))
+    },
     EngineAPIRoute("GET", "/distribution/{*}/json") { input throws(RequestDecodingError) in
       .image(.distribution(input.name, registryAuth: input.registryAuth))
     },

@@ -18,10 +18,21 @@ public struct SimulatedAPIResponse: Sendable, Equatable {
     self.body = body
   }
 
-  private static let common = [
-    HTTPHeader("Api-Version", APIVersion.newest.description), HTTPHeader("Docker-Experimental", "false"),
-    HTTPHeader("Ostype", "linux"), HTTPHeader("Server", "Docker/\(DockerReleaseConstants.version) (linux)"),
-  ]
+  private static let common: [HTTPHeader] = commonHeaders(of: EngineVersion.default.release)
+
+  private static func commonHeaders(of release: EngineRelease) -> [HTTPHeader] {
+    [
+      HTTPHeader("Api-Version", release.newestAPI.description), HTTPHeader("Docker-Experimental", "false"),
+      HTTPHeader("Ostype", "linux"), HTTPHeader("Server", "Docker/\(release.number) (linux)"),
+    ]
+  }
+
+  /// Returns the headers as an engine of this version sends them. A response is built with the default version's.
+  func headers(sentBy version: EngineVersion) -> [HTTPHeader] {
+    if version == .default { return headers }
+    let own = Self.commonHeaders(of: version.release)
+    return headers.map { header in own.first { $0.name == header.name } ?? header }
+  }
 
   /// Returns a JSON response, whose body ends with a newline.
   public static func jsonResponse(

@@ -21,7 +21,7 @@ extension EngineAPIServer {
       .answer(
         .pingResponse(
           swarmHeaderValue: DockerInfoSwarmSection(node).pingHeaderValue, isHEADRequest: request.method == "HEAD"))
-    case .version: .answer(.versionResponse())
+    case .version: .answer(.versionResponse(of: node.engine.config.daemon))
     case .info: .operation(DockerInfoOperation(version: routed.version))
     case .control(let request, let shape): .operation(ControlAPIOperation(request, shape))
     case .managerRefusal(let error): .errorResponse(node.swarmStatus.notManagerError ?? error)

@@ -45,8 +45,8 @@ public struct EngineAPIServer: Sendable {
       queuedRequests[id] = QueuedRequest(request: request)
       return
     }
-    let routed = routed ?? EngineRouter.route(request)
-    var context = APIResponseWriter(id: id, now: now)
+    let routed = routed ?? EngineRouter.route(request, serving: node.engine.config.daemon.apiVersions)
+    var context = APIResponseWriter(id: id, now: now, engineVersion: node.engine.dockerVersion)
     switch EngineAPIServer.dispatchCall(routed, request: request, on: &node, at: now) {
     case .answer(let answer): context.respond(answer)
     case .operation(var operation):
@@ -140,7 +140,7 @@ public struct EngineAPIServer: Sendable {
     into out: inout Outbox<EngineResponsePart>
   ) {
     if !operations.contains(id) { return }
-    var context = APIResponseWriter(id: id, now: now)
+    var context = APIResponseWriter(id: id, now: now, engineVersion: node.engine.dockerVersion)
     operations[existing: id].handleEvent(event, &context, on: &node)
     if context.isFinished { operations[id] = nil }
     flushOutput(&context, into: &out)

@@ -48,12 +48,14 @@ struct APIResponseWriter {
   let id: RequestID
   /// The current simulated time.
   let now: Instant
+  private let engineVersion: EngineVersion
   /// The response data produced in this step.
   var out: Outbox<EngineResponsePart>
   /// Whether the operation is over.
   private(set) var isFinished = false
 
-  init(id: RequestID, now: Instant) {
+  init(id: RequestID, now: Instant, engineVersion: EngineVersion) {
+    self.engineVersion = engineVersion
     self.id = id
     self.now = now
     out = Outbox()
@@ -61,14 +63,14 @@ struct APIResponseWriter {
 
   /// Sends a complete response and finishes the operation.
   mutating func respond(_ answer: SimulatedAPIResponse) {
-    out.post(.answer(id, EngineResponse(status: answer.status, headers: answer.headers), answer.body))
+    out.post(.answer(id, EngineResponse(status: answer.status, headers: answer.headers(sentBy: engineVersion)), answer.body))
     isFinished = true
   }
 
   /// Sends the headers of a streaming response.
   mutating func beginStream(status: Int = 200, headers: [HTTPHeader]) {
     let head = SimulatedAPIResponse(status: status, headers: headers)
-    out.post(.head(id, EngineResponse(status: head.status, headers: head.headers)))
+    out.post(.head(id, EngineResponse(status: head.status, headers: head.headers(sentBy: engineVersion))))
   }
 
   /// Sends the status and headers that turn the HTTP connection into a raw stream. The headers that other responses

@@ -29,12 +29,12 @@ struct SwarmMembershipOperation: PendingAPIOperation {
         let wants = try? parameters.get()
         if node.localState != .inactive && wants?.forceNewCluster != true { throw .alreadyInSwarm }
         let request = try SwarmInitRequest(try parameters.get(), on: node)
-        if node.engine.config.daemon.restoresLive { throw .liveRestoreIncompatible }
+        if let reason = node.engine.config.daemon.swarmIncompatibility { throw APIError(.system, reason) }
         node.initSwarm(request, for: context.id, at: context.now)
       case .join(let parameters):
         if node.localState != .inactive { throw .alreadyInSwarm }
         let request = try SwarmJoinRequest(try parameters.get(), on: node)
-        if node.engine.config.daemon.restoresLive { throw .liveRestoreIncompatible }
+        if let reason = node.engine.config.daemon.swarmIncompatibility { throw APIError(.system, reason) }
         node.joinSwarm(request, for: context.id, at: context.now)
       case .leave(let force): node.leaveSwarm(force: force, for: context.id, at: context.now)
       case .unlock(let key): node.unlockSwarm(key, for: context.id, at: context.now)

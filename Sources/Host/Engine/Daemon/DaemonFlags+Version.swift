@@ -11,12 +11,17 @@ extension DaemonFlags {
       ?? engineVersion.release.oldestAPI
   }
 
+  /// The API versions that the daemon serves.
+  public var apiVersions: ClosedRange<APIVersion> {
+    ClosedRange(uncheckedBounds: (minimumAPIVersion, engineVersion.release.newestAPI))
+  }
+
   /// Whether images are kept in containerd. An upgrade keeps the store of the version that was installed first.
   public var usesContainerdImageStore: Bool {
     guard engineVersion.release.prefersContainerdImageStore else { return false }
     if let isChosen = feature("containerd-snapshotter") { return isChosen }
     if let driver = settings["storage-driver"] { return driver == "overlayfs" }
-    return settings.installedVersion.release.prefersContainerdImageStore
+    return settings.firstVersion.release.prefersContainerdImageStore
   }
 
   /// The name that `docker info` gives the firewall backend.

@@ -41,8 +41,8 @@ public struct DaemonFlags: Sendable, Equatable {
   public private(set) var resources: [GenericNodeResource] = []
   public private(set) var cpus: Int?
   public private(set) var architecture: MachineArchitecture = .default
-  /// The version that runs. It starts as `--lab-engine-version`; an upgrade sets it before the files are merged.
-  public var engineVersion: EngineVersion = .default
+  /// The version that runs. It is the last `--lab-engine-version`.
+  public private(set) var engineVersion: EngineVersion = .default
   public private(set) var memoryBytes: UInt64?
   /// Settings for a daemon that runs as a separate process on the user's machine (`swarmlab dockerd`); nil for a daemon
   /// on a simulated node.
@@ -62,13 +62,13 @@ public struct DaemonFlags: Sendable, Equatable {
     self.arguments = arguments
   }
 
-  package init(_ settings: DaemonOptionValues, runningVersion: EngineVersion? = nil) throws(ConfigurationError) {
+  package init(_ settings: DaemonOptionValues) throws(ConfigurationError) {
     self.settings = settings
     architecture =
       try parseMachineFlag("lab-arch", advice: "write amd64 or arm64", MachineArchitecture.init(name:)) ?? .default
     let installed = try parseMachineFlag(
       "lab-engine-version", advice: "write 28.5 or 29.7", EngineVersion.init(nearestTo:))
-    engineVersion = runningVersion ?? installed ?? .default
+    engineVersion = installed ?? .default
     if !settings.values.isEmpty { try checkVersionSettings() }
     cpus = try parseMachineSizeFlag(named: "lab-cpus", atMost: 1_024)
     memoryBytes = try parseMachineSizeFlag(named: "lab-memory", atMost: 1 << 50).map { UInt64($0) }
@@ -113,8 +113,8 @@ public struct DaemonFlags: Sendable, Equatable {
     guard let bytes = try? files.read(path) else { return flags }
     var all = flags.settings
     do throws(ConfigurationError) {
-      try all.mergeDaemonJSON(bytes, for: engineVersion)
-      flags = try DaemonFlags(all, runningVersion: engineVersion)
+      try all.mergeDaemonJSON(bytes)
+      flags = try DaemonFlags(all)
     } catch { throw ConfigurationError(text: DaemonOptionValues.errorMessage(forFile: path, reason: error.text)) }
     var host = HostConfig()
     host.logDriver = flags.logDriver

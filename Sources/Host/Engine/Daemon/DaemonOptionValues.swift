@@ -27,10 +27,12 @@ package struct DaemonOptionValues: Sendable, Equatable {
     DaemonOptionDefinition.all.filter { $0.help == nil && values.contains($0.name) }.map(\.name)
   }
 
-  /// The version that the machine was set up with.
-  package var installedVersion: EngineVersion {
-    self["lab-engine-version"].flatMap(EngineVersion.init(nearestTo:)) ?? .default
+  /// The version that the machine was set up with. Each upgrade adds another `--lab-engine-version`.
+  package var firstVersion: EngineVersion {
+    allValues(ofOption: "lab-engine-version").first.flatMap(EngineVersion.init(nearestTo:)) ?? .default
   }
+
+  private var runningVersion: EngineVersion { self["lab-engine-version"].flatMap(EngineVersion.init(nearestTo:)) ?? .default }
 
   // MARK: Parsing
 
@@ -50,7 +52,7 @@ package struct DaemonOptionValues: Sendable, Equatable {
       }
     }
     guard isLenient, !values.isEmpty else { return }
-    for name in installedVersion.release.unknownDaemonOptions where values.contains(name) {
+    for name in runningVersion.release.unknownDaemonOptions where values.contains(name) {
       values[name] = nil
       unknownFlags.append("--\(name)")
     }
@@ -97,7 +99,7 @@ package struct DaemonOptionValues: Sendable, Equatable {
   }
 
   /// Parses a `daemon.json` and adds its settings.
-  package mutating func mergeDaemonJSON(_ bytes: [UInt8], for version: EngineVersion? = nil) throws(DaemonFlags
+  package mutating func mergeDaemonJSON(_ bytes: [UInt8]) throws(DaemonFlags
     .ConfigurationError)
   {
     let bytes = Array(DecodedTextFile(bytes).text.utf8)
@@ -105,7 +107,7 @@ package struct DaemonOptionValues: Sendable, Equatable {
     let document: JSON
     do { document = try JSON.parse(bytes) } catch { throw .init(text: error.message) }
     guard let fields = document.fields else { throw .init(text: "it does not hold a JSON object") }
-    let unknown: [String] = (version ?? installedVersion).release.unknownDaemonOptions
+    let unknown: [String] = runningVersion.release.unknownDaemonOptions
     for field in fields where !field.value.isNull {
       guard let option = DaemonOptionDefinition.option(forConfigKey: field.key), !unknown.contains(option.name) else {
         throw .init(text: "the following directives don't match any configuration option: \(field.key)")

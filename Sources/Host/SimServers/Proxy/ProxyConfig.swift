@@ -1,10 +1,12 @@
+import EngineTypes
 import SimBase
 import SimSockets
 
 /// The reverse proxies whose configuration the lab reads.
 public enum ReverseProxyKind: Hashable, Sendable {
   case nginx, haproxy, caddy
-  case traefik(major: Int)
+  /// An old Traefik asks the engine for one API version instead of negotiating.
+  case traefik(major: Int, fixedAPIVersion: String? = nil)
   /// A reverse proxy whose configuration format the simulator cannot read, so its responses cannot be simulated.
   case other(name: String)
 
@@ -23,11 +25,18 @@ public enum ReverseProxyKind: Hashable, Sendable {
     case .nginx: NginxConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
     case .haproxy: HAProxyConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
     case .caddy: CaddyConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
-    case .traefik(let major):
-      TraefikConfigParser.parseConfig(in: context, majorVersion: major, assumesValidClients: assumesValidClients)
+    case .traefik(let major, _):
+      TraefikConfigParser.parseConfig(of: self, in: context, majorVersion: major, assumesValidClients: assumesValidClients)
     case .other(let name): ProxyConfig(self, notModelling: "the configuration of \(name)")
     }
   }
+
+  /// Returns the kind of a Traefik release such as `3.1.0`.
+  public static func traefik(release: String) -> ReverseProxyKind {
+    .traefik(major: SoftwareVersion(release)?.numbers.first ?? 3, fixedAPIVersion: LegacyDockerClient(traefikTag: release)?.apiVersion?.description)
+  }
+
+  var isTraefik2: Bool { if case .traefik(major: 2, _) = self { true } else { false } }
 
   private var usualPaths: [String] {
     switch self {

@@ -71,8 +71,7 @@ struct TraefikConfigParser {
   private let upstreams: [UpstreamServerGroup]
   private var config: ProxyConfig
 
-  static func parseConfig(in context: ProgramEnvironment, majorVersion: Int, assumesValidClients: Bool) -> ProxyConfig {
-    let kind = ReverseProxyKind.traefik(major: majorVersion)
+  static func parseConfig(of kind: ReverseProxyKind, in context: ProgramEnvironment, majorVersion: Int, assumesValidClients: Bool) -> ProxyConfig {
     if majorVersion < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
     let settings: TraefikSettings
     do {
@@ -229,7 +228,7 @@ struct TraefikConfigParser {
   private mutating func buildRouterRoutes(of router: TraefikSettings, middlewares: [String], port: UInt16, isTLS: Bool)
     -> [ProxyRoute]
   {
-    guard let match = TraefikRuleParser.parse(router["rule"] ?? "", isVersion2: config.kind == .traefik(major: 2))
+    guard let match = TraefikRuleParser.parse(router["rule"] ?? "", isVersion2: config.kind.isTraefik2)
     else {
       return [ProxyRoute(port: port, action: .notModelled("the rule \(router["rule"] ?? "") in Traefik"))]
     }

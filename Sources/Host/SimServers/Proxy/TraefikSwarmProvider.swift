@@ -60,7 +60,28 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   /// instead of the container's Docker socket.
   private func sendDockerAPIRequest(path: String, into out: inout Outbox<NetworkProgramAction>) {
     let headers = remoteEndpoint.map { [HTTPHeader("Host", $0.replacing("tcp://", with: ""))] } ?? []
-    out.post(.ask(.outgoing(0), EngineRequest("GET", path, headers: headers), streams: false))
+    let prefix: String = if case .traefik(_, let version?) = kind { "/v\(version)" } else { "" }
+    out.post(.ask(.outgoing(0), EngineRequest("GET", prefix + path, headers: headers), streams: false))
+  }
+
+  /// Returns what Traefik logs when the engine refuses its API version.
+  ///
+  /// **Differs from Docker:** the lines have no time, and the retries keep the polling period instead of backing off.
+  private func versionRefusalLog(_ message: String, retryingIn delay: Duration) -> String {
+    let summary = "Failed to retrieve information of the docker client and server host"
+    let error = "Error response from daemon: \(message)"
+    if kind.isTraefik2 {
+      return """
+        level=error msg="\(summary): \(error)" providerName=docker
+        level=error msg="Provider connection error \(error), retrying in \(delay.seconds)s" providerName=docker
+
+        """
+    }
+    return """
+      ERR \(summary) error="\(error)" providerName=swarm
+      ERR Provider error, retrying in \(delay.seconds)s error="\(error)" providerName=swarm
+
+      """
   }
 
   /// Handles the Docker API's response to the request for services or for tasks. Returns the new proxy configuration
@@ -75,12 +96,14 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       return nil
     }
     let period = provider["refreshseconds"] ?? provider["swarmmoderefreshseconds"] ?? "15"
-    nextPoll = now + max(.seconds(1), Duration(parsing: Int(period) == nil ? period : period + "s") ?? .seconds(15))
+    let delay: Duration = max(.seconds(1), Duration(parsing: Int(period) == nil ? period : period + "s") ?? .seconds(15))
+    nextPoll = now + delay
     guard let listed = services.take(), let response, response.status == 200 else {
       let cause =
         response.flatMap { try? JSON.parse($0.body) }?["message"].string
         ?? "Cannot connect to the Docker daemon at unix:///var/run/docker.sock"
-      out.post(.write(.output, Array("ERR Provider error, retrying error=\"\(cause)\" providerName=swarm\n".utf8)))
+      let log: String = response?.status == 400 ? versionRefusalLog(cause, retryingIn: delay) : "ERR Provider error, retrying error=\"\(cause)\" providerName=swarm\n"
+      out.post(.write(.output, Array(log.utf8)))
       return nil
     }
     if appliedResponses == [listed, response.body] { return nil }

@@ -10,7 +10,7 @@ extension ContainerAPICall {
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> ResponseOrPendingOperation {
     switch self {
-    case .list(let request): return .answer(try .listContainers(request, on: node.engine, at: now))
+    case .list(let request): return .answer(try .listContainers(request, on: node.engine, at: now, for: version))
     case .create(let name, let platform, let config):
       let wanted = version < APIVersion("1.41") ? "" : platform
       try ImagePlatformParser.checkLocalImageHasPlatform(

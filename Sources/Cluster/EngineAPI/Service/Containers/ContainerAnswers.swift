@@ -30,7 +30,7 @@ extension SimulatedAPIResponse {
     }
   }
 
-  static func listContainers(_ options: ContainerListOptions, on engine: Engine, at now: Instant) throws(APIError)
+  static func listContainers(_ options: ContainerListOptions, on engine: Engine, at now: Instant, for version: APIVersion) throws(APIError)
     -> SimulatedAPIResponse
   {
     let containers = try ContainerListFilter(options, engine).containers
@@ -38,7 +38,7 @@ extension SimulatedAPIResponse {
       writer.array(containers) { writer, container in
         let view = ContainerResponseModel(container: container, engine: engine, now: now)
         writer.writeContainerSummary(
-          view, sizes: options.withSize ? engine.layerAndTotalSizeInBytes(of: container) : nil)
+          view, sizes: options.withSize ? engine.layerAndTotalSizeInBytes(of: container) : nil, for: version)
       }
     }
   }
@@ -50,7 +50,7 @@ extension SimulatedAPIResponse {
     var view = ContainerResponseModel(container: container, engine: engine, now: now)
     view.hasShortAlias = version < APIVersion("1.45")
     return .jsonResponse {
-      $0.writeContainer(view, sizes: withSize ? engine.layerAndTotalSizeInBytes(of: container) : nil)
+      $0.writeContainer(view, sizes: withSize ? engine.layerAndTotalSizeInBytes(of: container) : nil, for: version)
     }
   }
 
@@ -117,7 +117,7 @@ extension SimulatedAPIResponse {
     }
     try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       try engine.updateHostConfig(.typed(name), at: now, into: &out) { host in
-        host.mergeResourceLimits(of: wanted)
+        host.mergeResourceLimits(of: wanted, for: version)
         if liftsProcessLimit { host.pidsLimit = nil }
         if hasPolicy { host.restartPolicy = wanted.restartPolicy }
       }
@@ -177,7 +177,7 @@ extension Engine {
 
 extension HostConfig {
   /// Copies the non-zero resource limits of `other`.
-  fileprivate mutating func mergeResourceLimits(of other: HostConfig) {
+  fileprivate mutating func mergeResourceLimits(of other: HostConfig, for version: APIVersion) {
     func copyField<Value: Equatable>(_ path: WritableKeyPath<HostConfig, Value>, unlessEqualTo blank: Value) {
       if other[keyPath: path] != blank { self[keyPath: path] = other[keyPath: path] }
     }
@@ -191,6 +191,11 @@ extension HostConfig {
     copyField(\.cpusetCpus, unlessEqualTo: "")
     copyField(\.cpusetMems, unlessEqualTo: "")
     copyField(\.pidsLimit, unlessEqualTo: nil)
+    guard version.isAtLeast(minor: 55) else { return }
+    copyField(\.blockIO.readBytes, unlessEqualTo: nil)
+    copyField(\.blockIO.writtenBytes, unlessEqualTo: nil)
+    copyField(\.blockIO.reads, unlessEqualTo: nil)
+    copyField(\.blockIO.writes, unlessEqualTo: nil)
   }
 }
 

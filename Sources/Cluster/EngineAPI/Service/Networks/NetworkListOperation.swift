@@ -1,5 +1,5 @@
-import EngineTypes
 import Engine
+import EngineTypes
 import SimBase
 import SwarmModel
 import SwarmNode
@@ -43,6 +43,7 @@ struct NetworkListOperation: PendingAPIOperation {
       if record.hasSwarmAddresses { view.addPeers([], on: node) }
       views.append(view)
     }
+    for index in views.indices { views[index].listsContainers = !version.isAtLeast(minor: 52) }
     context.respond(.networkListResponse(views.filter(filter.matches)))
   }
 }

@@ -8,16 +8,31 @@ import SwarmStore
 ///
 /// Source: moby/moby `daemon/events/events.go`, `daemon/server/router/system/system_routes.go` (`getEvents`).
 struct EventStreamOperation: PendingAPIOperation {
+  private enum Format: String {
+    case json = "application/json"
+    case lines = "application/jsonl"
+    case newlineDelimited = "application/x-ndjson"
+    /// Each event begins with a record separator (RFC 7464).
+    case sequence = "application/json-seq"
+  }
+
   private let query: EventsQuery
+  private let version: APIVersion
+  private let format: Format
   private var next = 0
   private var isFollowing = false
 
-  init(_ query: EventsQuery) { self.query = query }
+  init(_ query: EventsQuery, for version: APIVersion) {
+    self.query = query
+    self.version = version
+    let accepted: [Format] = query.accept.split { ",; ".contains($0) }.compactMap { Format(rawValue: String($0)) }
+    format = version.isAtLeast(minor: 52) ? accepted.first { $0 != .json } ?? .lines : .json
+  }
 
   var nextDeadline: Instant? { isFollowing ? query.until : nil }
 
   mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
-    context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+    context.beginStream(headers: [HTTPHeader("Content-Type", format.rawValue)])
     if query.since == nil && query.until == nil {
       next = node.engine.eventEnd
     } else {
@@ -53,7 +68,9 @@ struct EventStreamOperation: PendingAPIOperation {
     for event in node.engine.events(fromSequenceNumber: next) {
       if let until = query.until, event.instant > until { continue }
       let view = EventMessage(event)
-      if query.matches(view) { lines.append(view.line) }
+      if !query.matches(view) { continue }
+      if format == .sequence { lines.append(DatePlaceholderBuffer("\u{1E}")) }
+      lines.append(view.line(for: version))
     }
     next = node.engine.eventEnd
     context.sendBody(lines)

@@ -12,8 +12,9 @@ extension SystemAPICall {
     -> ResponseOrPendingOperation
   {
     switch self {
-    case .events(let query): return .operation(EventStreamOperation(query))
-    case .diskUsage(let kinds): return .answer(.diskUsageResponse(kinds, on: node.engine, at: now, for: version))
+    case .events(let query): return .operation(EventStreamOperation(query, for: version))
+    case .diskUsage(let kinds, let isVerbose):
+ return .answer(DiskUsageEncoding(of: node.engine, at: now, for: version).response(for: kinds, isVerbose: isVerbose))
     case .login(let user, let password, let server):
       return .operation(RegistryLoginOperation(user, password, at: server))
     case .uploadHostFiles(let path, let archive):
@@ -25,52 +26,6 @@ extension SystemAPICall {
       }
       return .answer(.emptyResponse())
     case .pruneBuilds(let filters): return .answer(try .pruneBuildCache(filters, on: &node, at: now))
-    }
-  }
-}
-
-extension SimulatedAPIResponse {
-  /// Returns the `docker system df` response for the given object types.
-  static func diskUsageResponse(
-    _ kinds: [DiskUsageKind], on engine: Engine, at now: Instant, for version: APIVersion
-  ) -> SimulatedAPIResponse {
-    let usage = engine.diskUsage
-    return .jsonResponse { writer in
-      writer.object { writer in
-        if kinds.contains(.image) { writer.writeImageUsage(usage, on: engine, for: version) }
-        if kinds.contains(.container) {
-          writer.field("Containers") { writer in
-            writer.array(usage.containers) { writer, entry in
-              let view = ContainerResponseModel(container: entry.container, engine: engine, now: now)
-              writer.writeContainerSummary(view, sizes: (entry.own, entry.own + entry.image))
-            }
-          }
-        }
-        if kinds.contains(.volume) {
-          writer.writeObjectArray("Volumes", usage.volumes) { writer, entry in
-            writer.writeVolume(entry.volume)
-            writer.object("UsageData") { writer in
-              writer.field("RefCount", entry.users)
-              writer.field("Size", entry.size)
-            }
-          }
-        }
-        if kinds.contains(.buildCache) { writer.field("BuildCache") { $0.writeBuildCache(engine.buildCache) } }
-      }
-    }
-  }
-}
-
-extension JSONWriter {
-  fileprivate mutating func writeImageUsage(_ usage: DiskUsage, on engine: Engine, for version: APIVersion) {
-    field("LayersSize", usage.layers)
-    let newestFirst = usage.images.sorted { a, b in
-      (b.image.created, a.image.id) < (a.image.created, b.image.id)
-    }
-    field("Images") { writer in
-      writer.array(newestFirst) { writer, entry in
-        writer.writeImageSummary(ImageResponseModel(entry.image, engine), sharedSize: Int64(entry.shared), for: version)
-      }
     }
   }
 }
