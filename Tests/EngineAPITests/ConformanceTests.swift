@@ -1,3 +1,4 @@
+import Engine
 import EngineAPI
 import EngineTypes
 import SimBase
@@ -94,7 +95,8 @@ import Testing
   }
 
   @Test("version and info have the recorded fields in the recorded order") func systemFields() throws {
-    let version = try JSON.parse(SimulatedAPIResponse.versionResponse(of: .init()).responseWithCalendarDates(using: .fixed).body)
+    let version = try JSON.parse(
+      SimulatedAPIResponse.versionResponse(of: .init()).responseWithCalendarDates(using: .fixed).body)
     #expect(keys(version) == keys(RecordedSwarm.answer("/version")))
     #expect(version["Components"].array?.map(keys) == RecordedSwarm.answer("/version")["Components"].array?.map(keys))
     #expect(

@@ -160,7 +160,8 @@ import Testing
 @Suite struct EventTests {
   private func line(_ event: EventMessage) -> String {
     String(
-      decoding: event.line(for: .newest).bytesWithFormattedDates(using: VirtualTimeEpoch(zero: Timestamp(unixNanoseconds: 0))),
+      decoding: event.line(for: .newest).bytesWithFormattedDates(
+        using: VirtualTimeEpoch(zero: Timestamp(unixNanoseconds: 0))),
       as: UTF8.self)
   }
 

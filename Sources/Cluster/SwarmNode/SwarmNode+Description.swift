@@ -1,4 +1,5 @@
 import Engine
+import EngineTypes
 import SimBase
 import SwarmModel
 

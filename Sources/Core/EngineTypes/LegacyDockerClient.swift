@@ -24,7 +24,9 @@ public enum LegacyDockerClient: Sendable, Hashable {
     } else if image.path == "portainer/portainer" {
       // This repository ended with version 1.
       self = .portainer
-    } else if ["portainer-ce", "portainer-ee"].contains(image.lastComponent), Self.isTag(tag, before: [2, 36, 0], backport: [2, 33, 5]) {
+    } else if ["portainer-ce", "portainer-ee"].contains(image.lastComponent),
+      Self.isTag(tag, before: [2, 36, 0], backport: [2, 33, 5])
+    {
       self = .portainer
     } else {
       return nil
@@ -34,7 +36,9 @@ public enum LegacyDockerClient: Sendable, Hashable {
   /// Recognises an old Traefik by its tag or release number.
   public init?(traefikTag tag: String) {
     let release: String = Self.traefikRelease(ofFloatingTag: tag) ?? tag
-    guard Self.isTag(release, before: [3, 6, 1], backport: [2, 11, 31]), let version = SoftwareVersion(release) else { return nil }
+    guard Self.isTag(release, before: [3, 6, 1], backport: [2, 11, 31]), let version = SoftwareVersion(release) else {
+      return nil
+    }
     self = .traefik(major: version.numbers[0])
   }
 

@@ -19,7 +19,9 @@ extension Engine {
     case .pullDenied(let repository):
       return "pull access denied for \(repository), repository does not exist or may require 'docker login'"
     case .noCredentials:
-      cause = "pull access denied, repository does not exist or may require authorization: authorization failed: " + "no basic auth credentials"
+      cause =
+        "pull access denied, repository does not exist or may require authorization: authorization failed: "
+        + "no basic auth credentials"
     case .registryUnreachable, .registryRefused, .registrySpeaksNoTLS:
       // The network's error is the same, but containerd begins with another request.
       let url = "https://\(reference.domain)/v2/\(reference.path)/manifests/\(reference.digest ?? tag)"

@@ -1,4 +1,5 @@
 import Shell
+import EngineTypes
 import SimBase
 import SimServers
 import Workloads

@@ -104,7 +104,9 @@ struct ContainerResponseModel {
 
 extension JSONWriter {
   /// Writes a container as `GET /containers/json` lists it, with its writable and total sizes if given.
-  mutating func writeContainerSummary(_ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?, for version: APIVersion) {
+  mutating func writeContainerSummary(
+    _ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?, for version: APIVersion
+  ) {
     let container = view.container
     object { writer in
       writer.field("Id", container.id.description)

@@ -6,7 +6,9 @@ import Workloads
 
 extension JSONWriter {
   /// Writes a container as `GET /containers/{id}/json` returns it.
-  mutating func writeContainer(_ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?, for version: APIVersion) {
+  mutating func writeContainer(
+    _ view: ContainerResponseModel, sizes: (own: UInt64, all: UInt64)?, for version: APIVersion
+  ) {
     let isInContainerd = view.engine.config.daemon.usesContainerdImageStore
     let container = view.container
     let directory = "/var/lib/docker/containers/\(container.id)"
@@ -38,7 +40,9 @@ extension JSONWriter {
       if isInContainerd, version.isAtLeast(minor: 52) {
         writer.object("Storage") { $0.object("RootFS") { $0.object("Snapshot") { $0.field("Name", "overlayfs") } } }
       } else {
-        writer.object("GraphDriver") { $0.writeGraphDriver(id: container.id.description, isContainer: true, isInContainerd: isInContainerd) }
+        writer.object("GraphDriver") {
+          $0.writeGraphDriver(id: container.id.description, isContainer: true, isInContainerd: isInContainerd)
+        }
       }
       if let sizes {
         writer.field("SizeRw", sizes.own)

@@ -99,8 +99,10 @@ extension JSONWriter {
       writer.field("Size", image.size)
       if version < APIVersion("1.44") { writer.field("VirtualSize", image.size) }
       if keepsEmpty || !view.isInContainerd {
-writer.object("GraphDriver") { $0.writeGraphDriver(id: image.id.description, isContainer: false, isInContainerd: view.isInContainerd) }
-}
+        writer.object("GraphDriver") {
+          $0.writeGraphDriver(id: image.id.description, isContainer: false, isInContainerd: view.isInContainerd)
+        }
+      }
       writer.object("RootFS") { writer in
         writer.field("Type", "layers")
         writer.field("Layers", image.layers.map { "sha256:\($0.digest)" })

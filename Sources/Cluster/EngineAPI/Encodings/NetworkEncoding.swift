@@ -161,7 +161,9 @@ extension JSONWriter {
       }
       if !network.services.isEmpty { writer.object("Services") { $0.writeNetworkServices(network.services) } }
       if let allocated = network.allocatedAddresses {
-        writer.object("Status") { $0.object("IPAM") { $0.writeAddressCounts(of: network.subnets ?? [], allocated: allocated) } }
+        writer.object("Status") {
+          $0.object("IPAM") { $0.writeAddressCounts(of: network.subnets ?? [], allocated: allocated) }
+        }
       }
     }
   }

@@ -28,13 +28,18 @@ public enum EngineRouter {
     systemRoutes + pluginRoutes + swarmRoutes + networkRoutes + containerRoutes + imageRoutes
 
   /// Finds the route for a request and decodes its parameters.
-  public static func route(_ request: EngineRequest, serving served: ClosedRange<APIVersion> = APIVersion.oldest...APIVersion.newest) -> DecodedAPIRequest {
+  public static func route(
+    _ request: EngineRequest, serving served: ClosedRange<APIVersion> = APIVersion.oldest...APIVersion.newest
+  ) -> DecodedAPIRequest {
     let target = HTTPRequestTarget(request.target)
     let version = target.version ?? served.upperBound
-    return DecodedAPIRequest(version: version, call: decodeCall(request, target: target, version: version, served: served))
+    return DecodedAPIRequest(
+      version: version, call: decodeCall(request, target: target, version: version, served: served))
   }
 
-  private static func decodeCall(_ request: EngineRequest, target: HTTPRequestTarget, version: APIVersion, served: ClosedRange<APIVersion>)
+  private static func decodeCall(
+    _ request: EngineRequest, target: HTTPRequestTarget, version: APIVersion, served: ClosedRange<APIVersion>
+  )
     -> EngineAPICall
   {
     if request.method == "OPTIONS" { return .answered(.emptyResponse()) }

@@ -202,7 +202,9 @@ extension RequestParameterDecoder {
         container.registryAuth = auth
         spec.task.runtime = .container(container)
       }
-      return ServiceSpecWithLocalNetworks(spec)
+      var submission = ServiceSpecWithLocalNetworks(spec)
+      submission.restored = RestoredServiceState(inRequest: json)
+      return submission
     }
   }
 

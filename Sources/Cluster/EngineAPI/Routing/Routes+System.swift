@@ -11,12 +11,17 @@ extension EngineRouter {
     EngineAPIRoute("GET", "/version") { input throws(RequestDecodingError) in .version },
     EngineAPIRoute("GET", "/info") { input throws(RequestDecodingError) in .info },
     EngineAPIRoute("GET", "/events") { input throws(RequestDecodingError) in
-      .system(.events(try input.rethrowingAsRouteError { () throws(APIError) in try EventsQuery(input.query, accept: input.request.header("Accept") ?? "") }))
+      .system(
+        .events(
+          try input.rethrowingAsRouteError { () throws(APIError) in
+            try EventsQuery(input.query, accept: input.request.header("Accept") ?? "")
+          }))
     },
     EngineAPIRoute("GET", "/system/df") { input throws(RequestDecodingError) in
       .system(
         .diskUsage(
-          try input.rethrowingAsRouteError { () throws(APIError) in try DiskUsageKind.parseRequestedKinds(input.query) }, isVerbose: input.query.boolValue("verbose")
+          try input.rethrowingAsRouteError { () throws(APIError) in try DiskUsageKind.parseRequestedKinds(input.query)
+          }, isVerbose: input.query.boolValue("verbose")
         ))
     },
     EngineAPIRoute("POST", "/auth") { input throws(RequestDecodingError) in

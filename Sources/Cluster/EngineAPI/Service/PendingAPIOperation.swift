@@ -63,7 +63,8 @@ struct APIResponseWriter {
 
   /// Sends a complete response and finishes the operation.
   mutating func respond(_ answer: SimulatedAPIResponse) {
-    out.post(.answer(id, EngineResponse(status: answer.status, headers: answer.headers(sentBy: engineVersion)), answer.body))
+    out.post(
+      .answer(id, EngineResponse(status: answer.status, headers: answer.headers(sentBy: engineVersion)), answer.body))
     isFinished = true
   }
 

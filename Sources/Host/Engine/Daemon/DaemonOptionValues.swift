@@ -32,7 +32,9 @@ package struct DaemonOptionValues: Sendable, Equatable {
     allValues(ofOption: "lab-engine-version").first.flatMap(EngineVersion.init(nearestTo:)) ?? .default
   }
 
-  private var runningVersion: EngineVersion { self["lab-engine-version"].flatMap(EngineVersion.init(nearestTo:)) ?? .default }
+  private var runningVersion: EngineVersion {
+    self["lab-engine-version"].flatMap(EngineVersion.init(nearestTo:)) ?? .default
+  }
 
   // MARK: Parsing
 

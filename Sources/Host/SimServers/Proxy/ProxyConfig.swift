@@ -26,14 +26,17 @@ public enum ReverseProxyKind: Hashable, Sendable {
     case .haproxy: HAProxyConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
     case .caddy: CaddyConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
     case .traefik(let major, _):
-      TraefikConfigParser.parseConfig(of: self, in: context, majorVersion: major, assumesValidClients: assumesValidClients)
+      TraefikConfigParser.parseConfig(
+        of: self, in: context, majorVersion: major, assumesValidClients: assumesValidClients)
     case .other(let name): ProxyConfig(self, notModelling: "the configuration of \(name)")
     }
   }
 
   /// Returns the kind of a Traefik release such as `3.1.0`.
   public static func traefik(release: String) -> ReverseProxyKind {
-    .traefik(major: SoftwareVersion(release)?.numbers.first ?? 3, fixedAPIVersion: LegacyDockerClient(traefikTag: release)?.apiVersion?.description)
+    .traefik(
+      major: SoftwareVersion(release)?.numbers.first ?? 3,
+      fixedAPIVersion: LegacyDockerClient(traefikTag: release)?.apiVersion?.description)
   }
 
   var isTraefik2: Bool { if case .traefik(major: 2, _) = self { true } else { false } }

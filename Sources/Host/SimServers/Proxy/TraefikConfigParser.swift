@@ -71,7 +71,9 @@ struct TraefikConfigParser {
   private let upstreams: [UpstreamServerGroup]
   private var config: ProxyConfig
 
-  static func parseConfig(of kind: ReverseProxyKind, in context: ProgramEnvironment, majorVersion: Int, assumesValidClients: Bool) -> ProxyConfig {
+  static func parseConfig(
+    of kind: ReverseProxyKind, in context: ProgramEnvironment, majorVersion: Int, assumesValidClients: Bool
+  ) -> ProxyConfig {
     if majorVersion < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
     let settings: TraefikSettings
     do {

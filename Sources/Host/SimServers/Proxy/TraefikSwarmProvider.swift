@@ -96,13 +96,17 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       return nil
     }
     let period = provider["refreshseconds"] ?? provider["swarmmoderefreshseconds"] ?? "15"
-    let delay: Duration = max(.seconds(1), Duration(parsing: Int(period) == nil ? period : period + "s") ?? .seconds(15))
+    let delay: Duration = max(
+      .seconds(1), Duration(parsing: Int(period) == nil ? period : period + "s") ?? .seconds(15))
     nextPoll = now + delay
     guard let listed = services.take(), let response, response.status == 200 else {
       let cause =
         response.flatMap { try? JSON.parse($0.body) }?["message"].string
         ?? "Cannot connect to the Docker daemon at unix:///var/run/docker.sock"
-      let log: String = response?.status == 400 ? versionRefusalLog(cause, retryingIn: delay) : "ERR Provider error, retrying error=\"\(cause)\" providerName=swarm\n"
+      let log: String =
+        response?.status == 400
+        ? versionRefusalLog(cause, retryingIn: delay)
+        : "ERR Provider error, retrying error=\"\(cause)\" providerName=swarm\n"
       out.post(.write(.output, Array(log.utf8)))
       return nil
     }

@@ -30,7 +30,9 @@ extension SimulatedAPIResponse {
     }
   }
 
-  static func listContainers(_ options: ContainerListOptions, on engine: Engine, at now: Instant, for version: APIVersion) throws(APIError)
+  static func listContainers(
+    _ options: ContainerListOptions, on engine: Engine, at now: Instant, for version: APIVersion
+  ) throws(APIError)
     -> SimulatedAPIResponse
   {
     let containers = try ContainerListFilter(options, engine).containers

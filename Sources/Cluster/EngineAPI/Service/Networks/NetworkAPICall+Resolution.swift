@@ -12,7 +12,9 @@ extension NetworkAPICall {
     switch self {
     case .list(let filter): .operation(NetworkListOperation(filter, for: version))
     case .inspect(let term, let scope, let isVerbose):
-      .operation(NetworkInspectOperation(term, scope: scope, isVerbose: isVerbose, countsAddresses: version.isAtLeast(minor: 52)))
+      .operation(
+        NetworkInspectOperation(term, scope: scope, isVerbose: isVerbose, countsAddresses: version.isAtLeast(minor: 52))
+      )
     case .create(let creation): .operation(NetworkCreateOperation(creation))
     case .remove(let term): .operation(NetworkRemoveOperation(term))
     case .connect(let term, let container, let settings):

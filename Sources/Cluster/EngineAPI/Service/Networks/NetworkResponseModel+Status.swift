@@ -12,7 +12,9 @@ extension NetworkResponseModel {
   var localAddresses: [String] { (containers ?? []).flatMap { [$0.ipv4, $0.ipv6] } }
 
   /// Returns the addresses that the swarm has allocated on this network. An ended task has given its address back.
-  func swarmAddresses(nodes: [NodeWithManagerStatus], tasks: [Shared<SwarmTask>], services: [ServiceWithTaskCounts]) -> [String] {
+  func swarmAddresses(nodes: [NodeWithManagerStatus], tasks: [Shared<SwarmTask>], services: [ServiceWithTaskCounts])
+    -> [String]
+  {
     var attachments: [NetworkAttachment] = nodes.flatMap(\.node.value.attachments)
     for task in tasks where task.value.status.state <= .running { attachments += task.value.networks }
     let virtualIPs: [VirtualIP] = services.flatMap { $0.service.value.endpoint?.virtualIPs ?? [] }
@@ -51,6 +53,8 @@ extension JSONWriter {
     let range: DualStackSubnet = DualStackSubnet(subnet.range) ?? whole
     let capacity: UInt128 = range.length == 0 && ipv4 == nil ? .max : 1 << max(0, width - range.length)
     field("IPsInUse", used.count)
-    field("DynamicIPsAvailable", UInt64(clamping: capacity - min(capacity, UInt128(used.values.count(where: range.contains)))))
+    field(
+      "DynamicIPsAvailable",
+      UInt64(clamping: capacity - min(capacity, UInt128(used.values.count(where: range.contains)))))
   }
 }

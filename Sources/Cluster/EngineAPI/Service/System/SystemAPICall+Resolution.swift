@@ -14,7 +14,8 @@ extension SystemAPICall {
     switch self {
     case .events(let query): return .operation(EventStreamOperation(query, for: version))
     case .diskUsage(let kinds, let isVerbose):
- return .answer(DiskUsageEncoding(of: node.engine, at: now, for: version).response(for: kinds, isVerbose: isVerbose))
+      return .answer(
+        DiskUsageEncoding(of: node.engine, at: now, for: version).response(for: kinds, isVerbose: isVerbose))
     case .login(let user, let password, let server):
       return .operation(RegistryLoginOperation(user, password, at: server))
     case .uploadHostFiles(let path, let archive):
