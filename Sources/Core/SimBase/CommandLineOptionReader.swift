@@ -32,11 +32,13 @@ package struct CommandLineOptionReader {
 
   /// Returns the value of the option just read: the rest of its argument, or else the next argument.
   package mutating func takeOptionValue() -> String? {
-    if !letters.isEmpty {
-      defer { letters = "" }
-      return String(letters)
-    }
-    return arguments.popFirst()
+    letters.isEmpty ? arguments.popFirst() : takeAttachedValue()
+  }
+
+  /// Returns the rest of the argument that holds the letter just read, which may be empty.
+  mutating func takeAttachedValue() -> String {
+    defer { letters = "" }
+    return String(letters)
   }
 
   /// The arguments that are not options. Valid once `nextOption()` has returned nil.

@@ -5,7 +5,7 @@ import SimBase
 ///
 /// **Differs from Docker:** only commonly read files exist, and `/proc/self` is always the container's main process.
 ///
-/// Source: Linux `Documentation/filesystems/proc.rst`; measured, a real 28.5.2 engine with control groups of version 1.
+/// Source: Linux `Documentation/filesystems/proc.rst` and `Documentation/admin-guide/cgroup-v2.rst`.
 struct ContainerProcfsGenerator: Sendable {
   let id: ContainerID
   let hostname: String
@@ -59,7 +59,7 @@ struct ContainerProcfsGenerator: Sendable {
       "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(toWidth: 16, paddingWith: "0")
     }
     return [
-      "cgroup": "3:pids:/docker/\(id)\n2:memory:/docker/\(id)\n1:cpu:/docker/\(id)",
+      "cgroup": host.value.cgroupnsMode == "host" ? "0::/system.slice/docker-\(id).scope" : "0::/",
       "cmdline": commandLine.map { $0 + "\0" }.joined(), "comm": name,
       "environ": (["HOSTNAME=\(hostname)"] + config.value.env).map { $0 + "\0" }.joined(),
       "mounts": MountTable(self).procText,
@@ -70,6 +70,7 @@ struct ContainerProcfsGenerator: Sendable {
   private var settings: SortedMap<String, String> {
     var settings: SortedMap<String, String> = [
       "fs/file-max": "9223372036854775807", "kernel/hostname": hostname, "kernel/ostype": "Linux",
+      "kernel/osrelease": ProcAndSysFiles.kernelRelease,
       "kernel/pid_max": "4194304", "net/core/somaxconn": "4096", "net/ipv4/ip_forward": "1",
       "net/ipv4/ip_local_port_range": "32768\t60999", "net/ipv4/ip_nonlocal_bind": "0",
       "net/ipv4/ip_unprivileged_port_start": "0", "net/ipv4/ping_group_range": "0\t2147483647",
@@ -82,18 +83,20 @@ struct ContainerProcfsGenerator: Sendable {
 
   private var controlGroups: SortedMap<String, String> {
     let host = host.value
-    func formatLimit(_ limit: Int64, default defaultLimit: Int64 = 9_223_372_036_854_771_712) -> String {
-      String(limit > 0 ? limit : defaultLimit)
-    }
+    func formatLimit(_ limit: Int64) -> String { limit > 0 ? String(limit) : "max" }
+    let quota = formatLimit(max(host.cpuQuota, host.nanoCPUs / 10_000))
+    // runc maps the range of shares, 2 to 262144, to that of weights, 1 to 10000.
+    let weight = host.cpuShares > 0 ? 1 + (min(host.cpuShares, 262_144) - 2) * 9_999 / 262_142 : 100
     return [
-      "cpu/cpu.cfs_period_us": formatLimit(host.cpuPeriod, default: 100_000),
-      "cpu/cpu.cfs_quota_us": formatLimit(max(host.cpuQuota, host.nanoCPUs / 10_000), default: -1),
-      "cpu/cpu.shares": formatLimit(host.cpuShares, default: 1_024),
-      "cpuset/cpuset.cpus": host.cpusetCpus.isEmpty ? "0-\(cpus - 1)" : host.cpusetCpus,
-      "memory/memory.limit_in_bytes": formatLimit(host.memory),
-      "memory/memory.memsw.limit_in_bytes": formatLimit(host.memorySwap),
-      "memory/memory.soft_limit_in_bytes": formatLimit(host.memoryReservation),
-      "pids/pids.max": host.pidsLimit.map { String($0) } ?? "max",
+      "cgroup.controllers": "cpuset cpu io memory pids",
+      "cpu.max": "\(quota) \(host.cpuPeriod > 0 ? host.cpuPeriod : 100_000)",
+      "cpu.weight": String(weight),
+      "cpuset.cpus": host.cpusetCpus,
+      "cpuset.cpus.effective": host.cpusetCpus.isEmpty ? "0-\(cpus - 1)" : host.cpusetCpus,
+      "memory.low": String(host.memoryReservation),
+      "memory.max": formatLimit(host.memory),
+      "memory.swap.max": host.memorySwap > 0 ? String(host.memorySwap - max(0, host.memory)) : "max",
+      "pids.max": formatLimit(host.pidsLimit ?? 0),
     ]
   }
 }

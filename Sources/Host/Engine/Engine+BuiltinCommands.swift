@@ -86,37 +86,10 @@ extension Engine {
     let container = disk.containers[existing: containerNumber]
     let name = arguments.first?.split(separator: "/").last.map(String.init) ?? ""
     switch name {
-    case "hostname":
-      if arguments.dropFirst().contains(where: { !$0.hasPrefix("-") }) {
-        let reason = container.host.value.isPrivileged ? "not modelled" : "Operation not permitted"
-        return BuiltinCommandResult(code: 1, error: "hostname: sethostname: \(reason)\n")
-      }
-      let addresses = container.endpoints.compactMap { $0.address?.description }
-      return BuiltinCommandResult(
-        output: arguments.contains("-i") || arguments.contains("-I")
-          ? addresses.joined(separator: " ") + "\n" : container.hostname + "\n")
-    case "ps": return runPsCommand(in: container)
-    case "top":
-      // Print only the first screen: later refreshes would differ only in the time.
-      var page = runPsCommand(in: container)
-      page.hasExited = arguments.contains { $0.hasPrefix("-") && $0.includes("n") }
-      return page
-    case "pgrep":
-      let wanted = arguments.last ?? ""
-      let rows = visibleProcesses(in: container).filter { $0.command.includes(wanted) }
-      return BuiltinCommandResult(code: rows.isEmpty ? 1 : 0, output: rows.map { "\($0.containerPID)\n" }.joined())
-    case "clear": return BuiltinCommandResult(output: "\u{1B}[H\u{1B}[2J\u{1B}[3J")
-    case "uptime":
-      let minutes = now.nanoseconds / 60_000_000_000
-      return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
-    case "df":
-      return BuiltinCommandResult(output: MountTable(procfsInfo(of: containerNumber, at: now)).formatDfOutput(command))
-    case "free": return BuiltinCommandResult(output: formatFreeCommandOutput())
     case "mount" where arguments.contains(where: { $0.contains("/") && $0 != arguments[0] }):
       let reason =
         container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
       return BuiltinCommandResult(code: 1, error: "mount: \(reason)\n")
-    case "mount": return BuiltinCommandResult(output: MountTable(procfsInfo(of: containerNumber, at: now)).text)
     case "ping":
       // Busybox's ping needs a raw socket.
       guard lookUpPersonaReadOnly(of: containerNumber).name == "busybox",
@@ -136,15 +109,81 @@ extension Engine {
       } catch {
         return BuiltinCommandResult(code: 1, error: "\(name): \(SimulatedPackageManager.listPath): \(error.message)\n")
       }
-    case "ip", "ifconfig", "route", "arp", "netstat", "ss":
-      if let refusal = unsupportedNetworkCommandError(arguments, of: containerNumber)
-        ?? unknownInterfaceErrorOutput(arguments, of: containerNumber)
-      {
+    case "ip", "ifconfig", "route", "arp":
+      if let refusal = networkChangeError(arguments, of: containerNumber) {
         return BuiltinCommandResult(code: 1, error: refusal)
       }
-      return BuiltinCommandResult(output: outputOfNetworkListingCommand(arguments, of: containerNumber) ?? "")
-    default: return simulateKnownHealthCheck(arguments, of: containerNumber)
+    default: break
     }
+    guard let tool = InspectionTool(rawValue: name) else {
+      return simulateKnownHealthCheck(arguments, of: containerNumber)
+    }
+    // A health check must not fail because of what the lab lacks. Without a result, it follows the server's state.
+    let isHealthCheck = memory.running[containerNumber]?.probe?.command.contains { $0.includes(name) } ?? false
+    do {
+      let result = try runInspectionTool(tool, command: command, of: containerNumber, at: now)
+      // The lab does not know which processes a server starts.
+      let mayLackProcess =
+        result.code == 1 && [.pgrep, .ps].contains(tool) && memory.running[containerNumber]?.process?.isServing == true
+      return isHealthCheck && mayLackProcess ? nil : result
+    } catch {
+      return isHealthCheck ? nil : BuiltinCommandResult(code: 1, error: tool.refusal(error))
+    }
+  }
+
+  private func runInspectionTool(
+    _ tool: InspectionTool, command: ExternalCommand, of containerNumber: ContainerNumber, at now: Instant
+  ) throws(ToolArgumentError) -> BuiltinCommandResult {
+    let options = try tool.parse(command.arguments.dropFirst())
+    let container = disk.containers[existing: containerNumber]
+    var processes: ProcessListing {
+      ProcessListing(rows: visibleProcesses(in: container), files: container.files ?? FileTree())
+    }
+    var kernel: ContainerProcfsGenerator { procfsInfo(of: containerNumber, at: now) }
+    switch tool {
+    case .hostname: return runHostname(options, in: container)
+    case .ps: return try processes.runPs(options)
+    case .pgrep: return processes.runPgrep(options)
+    case .top:
+      if options.number("n") ?? 1 > 1 { throw .notModelled("more than one screen") }
+      // Print only the first screen: later refreshes would differ only in the time.
+      var page = try processes.runPs(options)
+      page.hasExited = options.hasOption("n")
+      return page
+    case .clear: return BuiltinCommandResult(output: "\u{1B}[H\u{1B}[2J\u{1B}[3J")
+    case .uptime:
+      let minutes = now.nanoseconds / 60_000_000_000
+      return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
+    case .df: return BuiltinCommandResult(output: MountTable(kernel).formatDfOutput(options, in: command.directory))
+    case .free: return BuiltinCommandResult(output: Self.formatFreeOutput(options, totalBytes: kernel.memory))
+    case .mount:
+      if !options.operands.isEmpty { throw .notModelled("mounting a file system") }
+      return BuiltinCommandResult(output: MountTable(kernel).formatMountOutput(options))
+    case .ip: return try runIP(options, of: containerNumber)
+    case .ifconfig: return runIfconfig(options, of: containerNumber)
+    case .netstat where options.hasOption("r"), .route: return runRoute(options, of: containerNumber)
+    case .arp: throw .notModelled("the neighbour table")
+    case .netstat, .ss:
+      let sockets = listeningPorts(of: containerNumber).map { NetstatRow($0.number, $0.transport) }
+      return BuiltinCommandResult(output: try NetstatRow.formatListing(of: sockets, as: tool, options: options))
+    }
+  }
+
+  private func runHostname(_ options: ParsedToolArguments, in container: Container) -> BuiltinCommandResult {
+    if !options.operands.isEmpty {
+      let reason = container.host.value.isPrivileged ? "not modelled" : "Operation not permitted"
+      return BuiltinCommandResult(code: 1, error: "hostname: sethostname: \(reason)\n")
+    }
+    let labels = "\(container.hostname).\(container.config.value.domainname)".split(separator: ".")
+    let text: String =
+      switch options.parsedOptions.last?.name {
+      case "i", "I": container.endpoints.compactMap { $0.address?.description }.joined(separator: " ")
+      case "s": labels.prefix(1).joined()
+      case "f": labels.joined(separator: ".")
+      case "d": labels.dropFirst().joined(separator: ".")
+      default: container.hostname
+      }
+    return BuiltinCommandResult(output: text + "\n")
   }
 
   /// Returns the processes in a container's PID namespace, which it may share with others (`--pid container:…`).
@@ -161,19 +200,19 @@ extension Engine {
     return rows
   }
 
-  private func runPsCommand(in container: Container) -> BuiltinCommandResult {
-    var text = "PID   USER     TIME  COMMAND\n"
-    for row in visibleProcesses(in: container) {
-      let user = String(UserIdentity.userName(of: row.user, in: container.files ?? FileTree()).prefix(8))
-      text += "\(String(row.containerPID).rightAligned(toWidth: 5)) \(user.padded(to: 9)) 0:00 \(row.command)\n"
+  private static func formatFreeOutput(_ options: ParsedToolArguments, totalBytes: UInt64) -> String {
+    let unit = options.parsedOptions.last?.name ?? "k"
+    let shift = ["b": 0, "m": 20, "g": 30][unit] ?? 10
+    func formatRow(_ title: String, _ sizes: [UInt64]) -> String {
+      let cells = sizes.map {
+        options.hasOption("h") ? MountTable.humanReadableSize(kibibytes: Int64($0 >> 10)) : String($0 >> shift)
+      }
+      return title.padded(to: 7) + cells.map { " " + $0.rightAligned(toWidth: 11) }.joined() + "\n"
     }
-    return BuiltinCommandResult(output: text)
-  }
-
-  private func formatFreeCommandOutput() -> String {
-    let total = config.memory >> 10
-    let used = total / 5
+    let used = totalBytes / 5
+    let cache = totalBytes / 10
     return "              total        used        free      shared  buff/cache   available\n"
-      + "Mem:     \(total)  \(used)  \(total - used - used / 2)  0  \(used / 2)  \(total - used)\nSwap:    0  0  0\n"
+      + formatRow("Mem:", [totalBytes, used, totalBytes - used - cache, 0, cache, totalBytes - used])
+      + formatRow("Swap:", [0, 0, 0])
   }
 }

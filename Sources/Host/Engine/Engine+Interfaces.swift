@@ -4,7 +4,7 @@ import SimBase
 import SimSockets
 import Workloads
 
-/// Simulates `ip`, `ifconfig`, `route`, `netstat` and `ss` inside a container.
+/// Simulates `ip`, `ifconfig` and `route` inside a container.
 ///
 /// Source: busybox `networking`, iproute2; measured on a real 28.5.2 engine, where interfaces are named in the order in
 /// which their networks were joined, and `docker_gwbridge` follows the first overlay.
@@ -23,40 +23,85 @@ extension Engine {
     }
   }
 
-  /// Returns the output of a command that lists network information, such as `ip address`. Returns nil for any other
-  /// command.
-  func outputOfNetworkListingCommand(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+  func runIP(_ options: ParsedToolArguments, of containerNumber: ContainerNumber) throws(ToolArgumentError)
+    -> BuiltinCommandResult
+  {
+    let query = try IPQuery(options)
     let container = disk.containers[existing: containerNumber]
-    let interfaces = networkInterfaces(of: container, containerNumber: containerNumber)
-    let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
-    let wanted = plain.last.flatMap { name in (interfaces.map(\.name) + ["lo"]).contains(name) ? name : nil }
-    let shown = interfaces.filter { wanted == nil || $0.name == wanted }
-    let hasLoopback = wanted == nil || wanted == "lo"
-    switch commandLine.first?.split(separator: "/").last {
-    case "ip":
-      let object = plain.first ?? "address"
-      if "route".hasPrefix(object) { return formatIPRouteOutput(interfaces) }
-      if "neighbour".hasPrefix(object) || "neighbor".hasPrefix(object) { return "" }
-      let hasAddresses = !"link".hasPrefix(object)
-      let isBusybox = containerHasBusybox(container)
-      let text = formatIPAddressOutput(
-        shown, includeLoopback: hasLoopback, includeAddresses: hasAddresses, isBusybox: isBusybox)
-      return commandLine.contains("-o") || commandLine.contains("-oneline")
-        ? formatIPOutputAsOneLine(text, isAddressListing: hasAddresses) : text
-    case "ifconfig": return formatIfconfigOutput(shown, includeLoopback: hasLoopback)
-    case "route": return formatRoutingTable(interfaces)
-    case "arp": return ""
-    case "netstat", "ss":
-      return NetstatRow.formatListing(
-        of: listeningPorts(of: containerNumber).map { NetstatRow($0.number, $0.transport) },
-        commandLine: commandLine)
-    default: return nil
+    let isBusybox = containerHasBusybox(container)
+    var interfaces = networkInterfaces(of: container, containerNumber: containerNumber)
+    if let name = query.device {
+      interfaces.removeAll { $0.name != name }
+      if interfaces.isEmpty, name != "lo" {
+        return BuiltinCommandResult(
+          code: 1, error: isBusybox ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n")
+      }
     }
+    // Only the loopback interface has an IPv6 address, and only it has the scope `host`.
+    if query.object != .link, query.family == .inet6 || query.scope == .host { interfaces = [] }
+    if let destination = query.destination { return lookUpRoute(to: destination, over: interfaces) }
+    if query.object == .route {
+      let routes = formatIPRouteOutput(interfaces).split(separator: "\n")
+      let shown = routes.filter { route in query.routePrefix.map { route.hasPrefix($0 + " ") } ?? true }
+      return BuiltinCommandResult(output: shown.map { $0 + "\n" }.joined())
+    }
+    if options.hasOption("brief") { return BuiltinCommandResult(output: formatBriefIPOutput(interfaces, query: query)) }
+    let text = formatIPAddressOutput(interfaces, query: query, isBusybox: isBusybox)
+    return BuiltinCommandResult(
+      output: options.hasOption("o") ? formatIPOutputAsOneLine(text, isAddressListing: query.object == .address) : text)
   }
 
-  /// Returns the error output of a network command, such as `ip`, that changes settings or is not simulated. Returns
-  /// nil for a command that only lists information.
-  func unsupportedNetworkCommandError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
+  func runIfconfig(_ options: ParsedToolArguments, of containerNumber: ContainerNumber) -> BuiltinCommandResult {
+    let name = options.operands.first
+    let interfaces = networkInterfaces(of: disk.containers[existing: containerNumber], containerNumber: containerNumber)
+    let text = formatIfconfigOutput(
+      interfaces.filter { name == nil || $0.name == name }, includeLoopback: name == nil || name == "lo")
+    guard let name, text.isEmpty else { return BuiltinCommandResult(output: text) }
+    return BuiltinCommandResult(
+      code: 1, error: "ifconfig: \(name): error fetching interface information: Device not found\n")
+  }
+
+  func runRoute(_ options: ParsedToolArguments, of containerNumber: ContainerNumber) -> BuiltinCommandResult {
+    let interfaces = networkInterfaces(of: disk.containers[existing: containerNumber], containerNumber: containerNumber)
+    return BuiltinCommandResult(output: formatRoutingTable(interfaces, isNumeric: options.hasOption("n")))
+  }
+
+  private func lookUpRoute(to address: IPv4Address, over interfaces: [NetworkInterface]) -> BuiltinCommandResult {
+    if address.isLoopback || interfaces.contains(where: { $0.address == address }) {
+      return BuiltinCommandResult(output: "local \(address) dev lo  src \(address) \n")
+    }
+    if let direct = interfaces.first(where: { $0.subnet.contains(address) }) {
+      return BuiltinCommandResult(output: "\(address) dev \(direct.name)  src \(direct.address) \n")
+    }
+    guard let gateway = defaultGateway(interfaces), let uplink = interfaces.first(where: { $0.name == gateway.name })
+    else {
+      return BuiltinCommandResult(code: 2, error: "ip: RTNETLINK answers: Network is unreachable\n")
+    }
+    return BuiltinCommandResult(
+      output: "\(address) via \(gateway.address) dev \(uplink.name)  src \(uplink.address) \n")
+  }
+
+  private func formatBriefIPOutput(_ interfaces: [NetworkInterface], query: IPQuery) -> String {
+    func formatRow(_ name: String, state: String, addresses: String, link: String) -> String {
+      "\(name.padded(to: 16)) \(state.padded(to: 14)) \(query.object == .link ? link : addresses) \n"
+    }
+    var text = ""
+    if query.includesLoopback {
+      let addresses = (query.family == .inet6 ? [] : ["127.0.0.1/8"]) + (query.family == .inet ? [] : ["::1/128"])
+      text += formatRow(
+        "lo", state: "UNKNOWN", addresses: addresses.joined(separator: " "),
+        link: "00:00:00:00:00:00 <LOOPBACK,UP,LOWER_UP>")
+    }
+    for one in interfaces {
+      text += formatRow(
+        "\(one.name)@if\(one.number + 1)", state: "UP", addresses: "\(one.address)/\(one.subnet.prefixLength)",
+        link: "\(one.mac) <BROADCAST,MULTICAST,UP,LOWER_UP>")
+    }
+    return text
+  }
+
+  /// Returns the error output of a command that would change the network's settings, or nil for any other command.
+  func networkChangeError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let name = commandLine[0].split(separator: "/").last ?? ""
     let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
     let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
@@ -66,13 +111,7 @@ extension Engine {
       case "arp": commandLine.contains("-s") || commandLine.contains("-d")
       default: plain.dropFirst(name == "ip" ? 1 : 0).first.map(verbs.contains) ?? false
       }
-    let objects = ["address", "link", "route", "neighbour", "neighbor"]
-    if !changes {
-      guard name == "ip", let object = plain.first, !objects.contains(where: { $0.hasPrefix(object) }) else {
-        return nil
-      }
-      return "ip: '\(object)' is not modelled; there are address, link and route\n"
-    }
+    if !changes { return nil }
     if !disk.containers[existing: containerNumber].host.value.capabilities.contains(
       LinuxCapabilities(named: "NET_ADMIN") ?? [])
     {
@@ -83,20 +122,6 @@ extension Engine {
     return
       "\(name): changing interfaces and routes is not modelled; use `swarmlab chaos mtu`, `chaos cut`, or for a node's "
       + "address `docker network connect --ip` on the laptop\n"
-  }
-
-  /// Returns the error output of `ip link show` or `ip address show` for an unknown device; otherwise nil.
-  func unknownInterfaceErrorOutput(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
-    let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") && $0 != "dev" }
-    guard commandLine.first?.split(separator: "/").last == "ip", plain.count == 3,
-      "link".hasPrefix(plain[0]) || "address".hasPrefix(plain[0]), "show".hasPrefix(plain[1])
-    else { return nil }
-    let container = disk.containers[existing: containerNumber]
-    let name = plain[2]
-    if (networkInterfaces(of: container, containerNumber: containerNumber).map(\.name) + ["lo", "up"]).contains(name) {
-      return nil
-    }
-    return containerHasBusybox(container) ? "ip: can't find device '\(name)'\n" : "Device \"\(name)\" does not exist.\n"
   }
 
   /// Throws if a new endpoint requests an interface name that the container already uses.
@@ -148,24 +173,24 @@ extension Engine {
   }
 
   private func formatIPAddressOutput(
-    _ interfaces: [NetworkInterface], includeLoopback hasLoopback: Bool, includeAddresses hasAddresses: Bool,
-    isBusybox: Bool
+    _ interfaces: [NetworkInterface], query: IPQuery, isBusybox: Bool
   ) -> String {
+    let hasAddresses = query.object == .address
+    let hasLinks = !hasAddresses || query.family == nil
     let forever = "       valid_lft forever preferred_lft forever\n"
     var text = ""
-    if hasLoopback {
+    if query.includesLoopback {
       let rest = isBusybox ? "qdisc noqueue qlen 1000" : "qdisc noqueue state UNKNOWN group default qlen 1000"
       text += "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 \(rest)\n"
-      text += "    link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00\n"
-      if hasAddresses {
-        text += "    inet 127.0.0.1/8 scope host lo\n\(forever)    inet6 ::1/128 scope host \n\(forever)"
-      }
+      if hasLinks { text += "    link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00\n" }
+      if hasAddresses, query.family != .inet6 { text += "    inet 127.0.0.1/8 scope host lo\n" + forever }
+      if hasAddresses, query.family != .inet { text += "    inet6 ::1/128 scope host \n" + forever }
     }
     for one in interfaces {
       let flags = isBusybox ? "<BROADCAST,MULTICAST,UP,LOWER_UP,M-DOWN>" : "<BROADCAST,MULTICAST,UP,LOWER_UP>"
       let rest = isBusybox ? "qdisc noqueue " : "qdisc noqueue state UP group default "
       text += "\(one.number): \(one.name)@if\(one.number + 1): \(flags) mtu \(one.mtu) \(rest)\n"
-      text += "    link/ether \(one.mac) brd ff:ff:ff:ff:ff:ff\(isBusybox ? "" : " link-netnsid 0")\n"
+      if hasLinks { text += "    link/ether \(one.mac) brd ff:ff:ff:ff:ff:ff\(isBusybox ? "" : " link-netnsid 0")\n" }
       if hasAddresses {
         text += "    inet \(one.address)/\(one.subnet.prefixLength) brd \(one.subnet.last) scope global \(one.name)\n"
         text += forever
@@ -187,7 +212,7 @@ extension Engine {
     return first + rows.joined()
   }
 
-  private func formatRoutingTable(_ interfaces: [NetworkInterface]) -> String {
+  private func formatRoutingTable(_ interfaces: [NetworkInterface], isNumeric: Bool) -> String {
     func formatRouteRow(
       destination target: String, gateway: String, mask: String, flags: String, interface name: String
     )
@@ -200,12 +225,14 @@ extension Engine {
     text += "Destination     Gateway         Genmask         Flags Metric Ref    Use Iface\n"
     if let interface = defaultGateway(interfaces) {
       text += formatRouteRow(
-        destination: "default", gateway: interface.address.description, mask: "0.0.0.0", flags: "UG",
+        destination: isNumeric ? "0.0.0.0" : "default", gateway: interface.address.description, mask: "0.0.0.0",
+        flags: "UG",
         interface: interface.name)
     }
     for one in interfaces.sorted(by: { $0.subnet < $1.subnet }) {
       text += formatRouteRow(
-        destination: one.subnet.base.description, gateway: "*", mask: one.mask.description, flags: "U",
+        destination: one.subnet.base.description, gateway: isNumeric ? "0.0.0.0" : "*", mask: one.mask.description,
+        flags: "U",
         interface: one.name)
     }
     return text

@@ -43,6 +43,7 @@ struct MountTable {
       Row("tmpfs", "/dev", "tmpfs", "rw,nosuid,size=65536k,mode=755", size: 65_536),
       Row("devpts", "/dev/pts", "devpts", "rw,nosuid,noexec,relatime,gid=5,mode=620,ptmxmode=666"),
       Row("sysfs", "/sys", "sysfs", "ro,nosuid,nodev,noexec,relatime"),
+      Row("cgroup", "/sys/fs/cgroup", "cgroup2", "ro,nosuid,nodev,noexec,relatime"),
       Row("mqueue", "/dev/mqueue", "mqueue", "rw,nosuid,nodev,noexec,relatime"),
       Row("shm", "/dev/shm", "tmpfs", "rw,nosuid,nodev,noexec,relatime,size=\(shared)k", size: shared),
     ].filter { row in !kernel.mounts.contains { $0.target == row.path } }
@@ -78,32 +79,50 @@ struct MountTable {
     return Int64(digits).map { $0 << (10 * power) }
   }
 
-  /// The mount table formatted as the `mount` command prints it.
-  var text: String { rows.map { "\($0.source) on \($0.path) type \($0.type) (\($0.options))\n" }.joined() }
+  func formatMountOutput(_ options: ParsedToolArguments) -> String {
+    Self.filter(rows, byTypesIn: options).map { "\($0.source) on \($0.path) type \($0.type) (\($0.options))\n" }
+      .joined()
+  }
+
+  /// Keeps the file system types that `-t` names, and drops those that `-x` names.
+  private static func filter(_ rows: [Row], byTypesIn options: ParsedToolArguments) -> [Row] {
+    let wanted = options.allValues(of: "t").flatMap { $0.split(separator: ",") }
+    return rows.filter {
+      (wanted.isEmpty || wanted.contains($0.type[...])) && !options.allValues(of: "x").contains($0.type)
+    }
+  }
+
+  static func humanReadableSize(kibibytes size: Int64) -> String {
+    if size <= 0 { return "0" }
+    let power = if size >= 1 << 20 { 2 } else if size >= 1 << 10 { 1 } else { 0 }
+    let tenths = (size * 10) >> (10 * power)
+    return "\(tenths / 10).\(tenths % 10)\(["K", "M", "G"][power])"
+  }
 
   /// The contents of `/proc/mounts`.
   var procText: String { rows.map { "\($0.source) \($0.path) \($0.type) \($0.options) 0 0" }.joined(separator: "\n") }
 
   /// Returns the output of busybox's `df` for this command line.
-  func formatDfOutput(_ command: ExternalCommand) -> String {
-    let arguments = command.arguments.dropFirst()
-    let letters = arguments.filter { $0.hasPrefix("-") }.joined()
-    let requested = arguments.filter { !$0.hasPrefix("-") }.map { word in
-      let path = FileTree.absolutePath(word, from: command.directory) + "/"
+  func formatDfOutput(_ options: ParsedToolArguments, in directory: String) -> String {
+    let requested = options.operands.map { word in
+      let path = FileTree.absolutePath(word, from: directory) + "/"
       return rows.last { path.hasPrefix($0.path + "/") } ?? rows[0]
     }
     func formatSize(_ size: Int64) -> String {
-      guard letters.contains("h"), size > 0 else { return String(letters.contains("m") ? size >> 10 : size) }
-      let power = if size >= 1 << 20 { 2 } else if size >= 1 << 10 { 1 } else { 0 }
-      let tenths = (size * 10) >> (10 * power)
-      return "\(tenths / 10).\(tenths % 10)\(["K", "M", "G"][power])"
+      options.hasOption("h")
+        ? Self.humanReadableSize(kibibytes: size) : String(options.hasOption("m") ? size >> 10 : size)
     }
-    let blockUnit = letters.contains("m") ? "1M-blocks" : "1K-blocks"
-    let unit = letters.contains("h") ? "Size" : blockUnit
-    var text = "Filesystem           \(unit.rightAligned(toWidth: 9))      Used Available Use% Mounted on\n"
-    for row in requested.isEmpty ? rows.filter({ $0.size > 0 }) : requested {
+    func formatType(_ type: String) -> String { options.hasOption("T") ? " " + type.padded(to: 10) : "" }
+    let blockUnit = options.hasOption("m") ? "1M-blocks" : "1K-blocks"
+    let unit = options.hasOption("h") ? "Size" : blockUnit
+    var text =
+      "Filesystem          \(formatType("Type")) \(unit.rightAligned(toWidth: 9))      Used Available Use% Mounted on\n"
+    let listed = requested.isEmpty ? rows.filter { $0.size > 0 || options.hasOption("a") } : requested
+    for row in Self.filter(listed, byTypesIn: options) {
       let used = row.type == "tmpfs" ? 0 : row.size * usedPercent / 100
-      let cells = [row.size, used, row.size - used].map { formatSize($0).rightAligned(toWidth: 10) }.joined()
+      let cells =
+        formatType(row.type)
+        + [row.size, used, row.size - used].map { formatSize($0).rightAligned(toWidth: 10) }.joined()
       text +=
         "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).rightAligned(toWidth: 4))% \(row.path)\n"
     }

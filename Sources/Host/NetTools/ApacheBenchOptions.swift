@@ -17,12 +17,12 @@ struct ApacheBenchOptions {
   let postFile: String?
   private let options: ParsedToolArguments
 
+  private static let syntax: ToolSyntax = ToolSyntax(
+    "n= c= t# s= T= p= l r k h i C= H= A= d q m=", notModelled: "B E I P S V X Z b e f g u v w x y z")
+
   init(_ arguments: ArraySlice<String>) throws(ToolUsageError) {
-    let options: ParsedToolArguments
-    do throws(ParsedToolArguments.ParseError) {
-      options = try ParsedToolArguments(arguments, short: "n:c:t:s:b:T:p:u:v:lrkVhwiIx:y:z:C:H:P:A:g:X:de:SqB:m:Z:f:E:")
-    } catch {
-      throw ApacheBenchOptions.usageError(error.text)
+    let options = try Self.syntax.parse(arguments, of: "ab") { error in
+      ApacheBenchOptions.usageError(error.text)
     }
     if options.hasOption("h") { throw ToolUsageError(ApacheBenchOptions.usage, code: 0) }
     guard options.operands.count == 1 else { throw ApacheBenchOptions.usageError("wrong number of arguments") }

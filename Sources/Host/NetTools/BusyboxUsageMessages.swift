@@ -1,7 +1,9 @@
+import SimBase
+
 /// The usage messages that busybox prints for invalid arguments.
 enum BusyboxUsageMessages {
   /// Returns the usage error: the option error if there is one, the BusyBox banner and the applet's help text.
-  static func usageError(for applet: String, optionError: ParsedToolArguments.ParseError? = nil) -> ToolUsageError {
+  static func usageError(for applet: String, optionError: ToolArgumentError? = nil) -> ToolUsageError {
     let reason = optionError.map { "\(applet): \($0.text)\n" } ?? ""
     return ToolUsageError("\(reason)BusyBox v1.37.0 multi-call binary.\n\nUsage: \(helpText(of: applet))")
   }

@@ -30,7 +30,8 @@ extension Curl {
       isPlain
       ? nil : form.map { $0.encodeBody(readingFilesWith: read) } ?? options.buildRequestData(readingFilesWith: read)
     if form != nil, body == nil { return failTransfer(with: .noFile, at: now, into: &out) }
-    let head = options.requestHead(for: url, body: body, form: form, wasRedirectedToGET: isRedirected)
+    let head = options.requestHead(
+      for: url, body: body, form: form, cookies: cookies.pairs(for: url), wasRedirectedToGET: isRedirected)
     facts.method = String(head.prefix { $0 != " " })
     facts.requestSize += head.utf8.count + (body?.count ?? 0)
     facts.uploaded = body?.count ?? 0
@@ -89,7 +90,16 @@ extension Curl {
     }
     let text = lines.map { $0 + "\r\n" }.joined()
     if options.includesHead { writeToDestination(Array(text.utf8)[...], into: &out) }
-    if options.headFile == "-" { out.writeStandardOutput(text) }
+    if options.headFile == "-" {
+      out.writeStandardOutput(text)
+    } else if options.headFile != nil {
+      dumpedHeaders += text
+    }
+    if options.cookieJarFile != nil || !options.cookieFiles.isEmpty {
+      for header in head.headers where header.name.lowercased() == "set-cookie" {
+        cookies.receive(header.value, from: url)
+      }
+    }
     if status / 100 == 1 { return }
     facts.status = status
     facts.headers = head.headers
@@ -172,9 +182,10 @@ extension Curl {
     connectDeadline = nil
     deadline = nil
     facts.end = now
-    if showsMeter { out.writeError(CurlProgressMeter.formatStatusLine(facts, at: now)) }
+    if showsMeter, options.showsBar, error == nil { out.writeError(String(repeating: "#", count: 72) + " 100.0%") }
+    if showsMeter, !options.showsBar { out.writeError(CurlProgressMeter.formatStatusLine(facts, at: now)) }
     if let error, options.showsErrors { out.writeError("curl: (\(error.code)) \(error.text)") }
-    if retriesLeft > 0, let reason = retryReason(for: error) {
+    if retriesLeft > 0, now < retryDeadline, let reason = retryReason(for: error) {
       return scheduleRetry(reason: reason, at: now, into: &out)
     }
     if let path = sink.path, path != "/dev/null", error == nil || !sink.content.isEmpty {

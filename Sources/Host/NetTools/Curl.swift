@@ -52,6 +52,11 @@ struct Curl: SimulatedNetworkProgram {
   /// The server that receives the request: the URL's host, or a proxy.
   var peer = WebURL("")
   var sink = CurlBodyDestination()
+  var cookies: CurlCookieJar = CurlCookieJar()
+  /// The response headers that `-D` has yet to write.
+  var dumpedHeaders: String = ""
+  /// The time after which `--retry-max-time` allows no retry.
+  var retryDeadline: Instant = .distantFuture
   var retriesLeft = 0
   var retryPause = Duration.seconds(1)
   var isRedirected = false
@@ -145,6 +150,7 @@ struct Curl: SimulatedNetworkProgram {
     in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     if globIndex == glob?.count ?? 0 {
+      if urlIndex == options.urls.count || code != 0 && options.endsEarly { writeHeadersAndCookies(into: &out) }
       if urlIndex == options.urls.count, code == 0 || !options.endsEarly, let next = remainingOperations.popFirst() {
         options = next
         urlIndex = 0
@@ -153,6 +159,7 @@ struct Curl: SimulatedNetworkProgram {
         stage = .over
         return out.post(.exit(code))
       }
+      for path in options.cookieFiles where urlIndex == 0 { cookies.load(context.read(path) ?? []) }
       let text = options.urls[urlIndex]
       urlIndex += 1
       globIndex = 0
@@ -173,12 +180,28 @@ struct Curl: SimulatedNetworkProgram {
     facts = CurlTransferMetrics()
     facts.url = text
     facts.number = urlIndex - 1
+    retryDeadline = options.retryTimeLimit.map { now + $0 } ?? .distantFuture
     retriesLeft = options.retries
     retryPause = .seconds(1)
     sink = CurlBodyDestination(
       options.outputDestination(forURLAt: urlIndex - 1), url: WebURL(text), globValues: matches)
     if let warning = sink.warning, !options.isSilent { out.writeError("Warning: \(warning)") }
     startTransfer(in: context, at: now, into: &out)
+  }
+
+  /// Writes the files of `-D` and `-c` at the end of an operation.
+  private mutating func writeHeadersAndCookies(into out: inout Outbox<NetworkProgramAction>) {
+    func write(_ text: String, to path: String) {
+      switch path {
+      case "-", "/dev/stdout": out.writeStandardOutput(text)
+      case "/dev/stderr": out.post(.write(.error, Array(text.utf8)))
+      case "/dev/null": break
+      default: out.post(.save(path: path, Array(text.utf8)))
+      }
+    }
+    if let path = options.headFile { write(dumpedHeaders, to: path) }
+    if let path = options.cookieJarFile { write(cookies.fileText, to: path) }
+    dumpedHeaders = ""
   }
 
   /// Starts or retries a transfer.
@@ -196,7 +219,7 @@ struct Curl: SimulatedNetworkProgram {
     sink.removeAll()
     isRedirected = false
     deadline = options.duration.map { now + $0 + .milliseconds(1) }
-    if showsMeter {
+    if showsMeter, !options.showsBar {
       out.post(
         .write(.error, Array((CurlProgressMeter.head + CurlProgressMeter.formatStatusLine(facts, at: now)).utf8)))
     }

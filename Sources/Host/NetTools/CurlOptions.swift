@@ -45,15 +45,14 @@ struct CurlOptions {
   private init(_ arguments: ArraySlice<String>, version: String) throws(ToolUsageError) {
     self.version = version
     let advice = "\n" + CurlOptions.help
-    do throws(ParsedToolArguments.ParseError) {
-      options = try ParsedToolArguments(arguments, short: CurlOptions.letters, long: CurlOptions.longNames)
-    } catch {
-      let (name, reason) =
-        switch error {
-        case .unknown(let name): (name, "is unknown")
-        case .missing(let name): (name, "requires parameter")
-        }
-      throw ToolUsageError("curl: option \(name.count == 1 ? "-" : "--")\(name): \(reason)\(advice)", code: 2)
+    options = try Self.syntax.parse(arguments, of: "curl") { error in
+      switch error {
+      case .unknown(let name):
+        ToolUsageError("curl: option \(ToolSyntax.withDashes(name)): is unknown\(advice)", code: 2)
+      case .missing(let name):
+        ToolUsageError("curl: option \(ToolSyntax.withDashes(name)): requires parameter\(advice)", code: 2)
+      default: ToolUsageError("curl: \(error.text)\(advice)", code: 2)
+      }
     }
     for name in ["m", "connect-timeout", "retry", "retry-delay", "retry-max-time", "max-redirs"] {
       guard let text = options[name], Duration(seconds: text) == nil, !(name == "max-redirs" && text == "-1") else {
@@ -73,27 +72,22 @@ struct CurlOptions {
     }
   }
 
-  private static let letters = "sSfiILkNOvgGnq#0123446jJRZao:w:m:X:H:d:u:U:A:e:b:c:r:D:x:E:K:T:F:C:Y:y:z:"
-  private static let longNames: SortedMap<String, String> = [
-    "silent": "s", "show-error": "S", "fail": "f", "fail-with-body": "fail-with-body", "include": "i",
-    "show-headers": "i",
-    "head": "I", "location": "L", "insecure": "k", "no-buffer": "N", "remote-name": "O", "verbose": "v", "globoff": "g",
-    "get": "G", "output": "o:", "write-out": "w:", "max-time": "m:", "request": "X:", "header": "H:", "data": "d:",
-    "data-ascii": "d:", "data-raw": "data-raw:", "data-binary": "data-binary:", "data-urlencode": "data-urlencode:",
-    "json": "json:", "user": "u:", "user-agent": "A:", "referer": "e:", "cookie": "b:", "cookie-jar": "c:",
-    "range": "r:",
-    "dump-header": "D:", "connect-timeout": "connect-timeout:", "retry": "retry:", "retry-delay": "retry-delay:",
-    "retry-max-time": "retry-max-time:", "retry-connrefused": "retry-connrefused",
-    "retry-all-errors": "retry-all-errors",
-    "resolve": "resolve:", "connect-to": "connect-to:", "max-redirs": "max-redirs:", "http1.1": "http1.1",
-    "http1.0": "0",
-    "http2": "http1.1", "url": "url:", "no-progress-meter": "no-progress-meter", "progress-bar": "#", "ipv4": "4",
-    "ipv6": "6", "no-keepalive": "no-keepalive", "compressed": "compressed", "fail-early": "fail-early",
-    "location-trusted": "L",
-    "form": "F:", "form-string": "form-string:", "proxy": "x:", "proxy-user": "U:", "noproxy": "noproxy:",
-    "parallel": "Z", "remote-name-all": "remote-name-all", "path-as-is": "path-as-is",
-    "cacert": "cacert:", "tcp-nodelay": "tcp-nodelay", "disable": "q", "no-sessionid": "no-sessionid",
-  ]
+  /// The options of the last two lines change nothing for plain HTTP/1 over IPv4, which is all that a lab has.
+  private static let syntax: ToolSyntax = ToolSyntax(
+    """
+    s|silent S|show-error f|fail fail-with-body fail-early i|include|show-headers I|head L|location|location-trusted
+    O|remote-name remote-name-all v|verbose g|globoff G|get o|output= w|write-out= m|max-time= X|request= H|header=
+    d|data|data-ascii= data-raw= data-binary= data-urlencode= json= F|form= form-string= u|user= A|user-agent=
+    e|referer= b|cookie= c|cookie-jar= r|range= D|dump-header= connect-timeout= retry= retry-delay= retry-max-time=
+    retry-connrefused retry-all-errors resolve= max-redirs= 0|http1.0 url= no-progress-meter #|progress-bar
+    compressed x|proxy= U|proxy-user= noproxy=
+    k|insecure cacert= E|cert= 1|tlsv1 no-sessionid http1.1|http2 4|ipv4 N|no-buffer no-keepalive tcp-nodelay
+    path-as-is q|disable
+    """,
+    notModelled: """
+      2 3 6 C J K R T Y Z a j n y z config connect-to continue-at create-dirs interface ipv6 limit-rate netrc parallel
+      upload-file
+      """)
 
   /// Returns the destination for the URL at this index.
   func outputDestination(forURLAt index: Int) -> OutputDestination {
@@ -104,6 +98,10 @@ struct CurlOptions {
   var isSilent: Bool { options.hasOption("s") }
   var showsErrors: Bool { !isSilent || options.hasOption("S") }
   var showsMeter: Bool { !isSilent && !options.hasOption("no-progress-meter") }
+  var showsBar: Bool { options.hasOption("#") }
+  var cookieJarFile: String? { options["c"] }
+  var cookieFiles: [String] { options.allValues(of: "b").filter { !$0.includes("=") } }
+  var retryTimeLimit: Duration? { parseDurationOption("retry-max-time") }
   var isVerbose: Bool { options.hasOption("v") }
   var isHead: Bool { options.hasOption("I") }
   var includesHead: Bool { options.hasOption("i") || isHead }
@@ -194,7 +192,9 @@ struct CurlOptions {
   var putsDataInURL: Bool { options.hasOption("G") }
 
   /// Builds the request line and headers. `isRedirected` is true once a redirect has changed a POST into a GET.
-  func requestHead(for url: WebURL, body: [UInt8]?, form: CurlForm?, wasRedirectedToGET isRedirected: Bool) -> String {
+  func requestHead(
+    for url: WebURL, body: [UInt8]?, form: CurlForm?, cookies: [String], wasRedirectedToGET isRedirected: Bool
+  ) -> String {
     let defaultMethod = if isHead { "HEAD" } else if body == nil { "GET" } else { "POST" }
     let method = options["X"] ?? defaultMethod
     var given = options.allValues(of: "H")
@@ -232,7 +232,8 @@ struct CurlOptions {
     addDefaultHeader("Proxy-Connection", value: proxy == nil ? nil : "Keep-Alive")
     addDefaultHeader("Accept-Encoding", value: options.hasOption("compressed") ? "deflate, gzip, br, zstd" : nil)
     addDefaultHeader("Referer", value: options["e"])
-    addDefaultHeader("Cookie", value: options["b"].flatMap { $0.includes("=") ? $0 : nil })
+    let allCookies = cookies + options.allValues(of: "b").filter { $0.includes("=") }
+    addDefaultHeader("Cookie", value: allCookies.isEmpty ? nil : allCookies.joined(separator: "; "))
     for line in given {
       // `Name:` removes a header, and `Name;` sends it empty.
       if line.hasSuffix(";"), !line.includes(":") {

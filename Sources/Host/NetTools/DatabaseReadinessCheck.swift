@@ -9,29 +9,30 @@ struct DatabaseReadinessCheck: SimulatedNetworkProgram {
   private let host: String
   private let port: UInt16
   private let isQuiet: Bool
+  /// Zero means no limit.
+  private let timeout: Duration
   private var deadline: Instant?
 
-  init(_ name: String, _ arguments: ArraySlice<String>) {
+  // Both tools succeed as soon as the server answers, even if it rejects the login.
+  private static let postgresSyntax: ToolSyntax = ToolSyntax(
+    "h|host= port|p# q|quiet timeout|t# U|username= d|dbname=", maxOperands: 0)
+  private static let mysqlSyntax: ToolSyntax = ToolSyntax(
+    "h|host= port|P# s|silent timeout|connect-timeout|connect_timeout# u|user= p|password? protocol= skip-ssl")
+
+  init(_ name: String, _ arguments: ArraySlice<String>) throws(ToolUsageError) {
     isPostgres = name == "pg_isready"
-    host = DatabaseReadinessCheck.parseHostOption(arguments) ?? "localhost"
-    let text = DatabaseReadinessCheck.parseOptionValue(named: ["--port", isPostgres ? "-p" : "-P"], in: arguments)
-    port = text.flatMap { UInt16($0) } ?? (isPostgres ? 5_432 : 3_306)
-    isQuiet = arguments.contains("-q") || arguments.contains("--quiet")
-  }
-
-  /// Returns the host given with `-h` or `--host`, or nil if there is none.
-  static func parseHostOption(_ arguments: some Collection<String>) -> String? {
-    parseOptionValue(named: ["--host", "-h"], in: arguments)
-  }
-
-  private static func parseOptionValue(named names: [String], in arguments: some Collection<String>) -> String? {
-    var rest = arguments[...]
-    while let word = rest.popFirst() {
-      guard let name = names.first(where: word.hasPrefix) else { continue }
-      if word == name { return rest.first }
-      return String(word.dropFirst(name.count).drop { $0 == "=" })
+    let syntax = isPostgres ? Self.postgresSyntax : Self.mysqlSyntax
+    let options = try syntax.parse(arguments, of: name) { ToolUsageError("\(name): \(syntax.explain($0))", code: 2) }
+    guard isPostgres || options.operands == ["ping"] else {
+      throw ToolUsageError(tool: name, notModelled: "this command", remedy: "only ping is")
     }
-    return nil
+    guard let port = UInt16(options["port"] ?? (isPostgres ? "5432" : "3306")) else {
+      throw ToolUsageError("\(name): invalid port number", code: 2)
+    }
+    self.port = port
+    host = options["h"] ?? "localhost"
+    isQuiet = options.hasOption("q") || options.hasOption("s")
+    timeout = options["timeout"].flatMap { Duration(seconds: $0) } ?? .seconds(3)
   }
 
   var nextDeadline: Instant? { deadline }
@@ -42,7 +43,7 @@ struct DatabaseReadinessCheck: SimulatedNetworkProgram {
   ) {
     switch event {
     case .started:
-      deadline = now + .seconds(3)
+      deadline = timeout == .zero ? nil : now + timeout
       if let address = IPv4Address(typed: host) {
         openConnection(to: address, into: &out)
       } else {
@@ -70,7 +71,7 @@ struct DatabaseReadinessCheck: SimulatedNetworkProgram {
       if !isQuiet { out.print("\(host):\(port) - \(isUp ? "accepting connections" : "no response")") }
     } else if isUp {
       out.print("mysqld is alive")
-    } else {
+    } else if !isQuiet {
       let reason = "Can't connect to MySQL server on '\(host):\(port)' (111)"
       out.writeError("mysqladmin: connect to server at '\(host)' failed\nerror: '\(reason)'")
     }

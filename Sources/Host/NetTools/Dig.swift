@@ -3,8 +3,7 @@ import SimSockets
 
 /// Simulates BIND's `dig`, which sends one DNS query and prints the full response.
 ///
-/// **Differs from Docker:** the lab's resolver answers, whichever server is named. The message ID is a hash of the
-/// name, and dates count from 1 January 2026.
+/// **Differs from Docker:** the message ID is a hash of the name, and dates count from 1 January 2026.
 ///
 /// Source: bind9 `bin/dig/dig.c`.
 struct Dig: SimulatedNetworkProgram {
@@ -26,7 +25,7 @@ struct Dig: SimulatedNetworkProgram {
       if word.hasPrefix("@") {
         server = String(word.dropFirst())
       } else if word.hasPrefix("+") {
-        Dig.applyDisplayOption(word.dropFirst(), to: &shown)
+        try Dig.applyDisplayOption(word.dropFirst(), to: &shown)
       } else if word == "-x" {
         name = rest.popFirst()
         type = "PTR"
@@ -34,11 +33,18 @@ struct Dig: SimulatedNetworkProgram {
         guard let value = rest.popFirst() else { throw ToolUsageError("dig: option '\(word)' requires an argument") }
         if word == "-t" { type = value.uppercased() }
         if word == "-q" { name = value }
+        if word == "-p" && value != "53" || word == "-c" && value.uppercased() != "IN" {
+          throw ToolUsageError(tool: "dig", notModelled: "\(word) \(value)")
+        }
       } else if word.hasPrefix("-") {
-        if !["-4", "-6", "-r", "-u"].contains(word) { throw ToolUsageError("Invalid option: \(word)\n\(Dig.usage)") }
-      } else if Dig.types.contains(word.uppercased()), name != nil {
+        if ["-6", "-u"].contains(word) { throw ToolUsageError(tool: "dig", notModelled: "the option \(word)") }
+        if !["-4", "-r"].contains(word) { throw ToolUsageError("Invalid option: \(word)\n\(Dig.usage)") }
+      } else if Dig.types.contains(word.uppercased()), type.isEmpty {
         type = word.uppercased()
       } else if word.uppercased() != "IN" {
+        if name != nil {
+          throw ToolUsageError(tool: "dig", notModelled: "a second query", remedy: "run dig for each name")
+        }
         name = word
       }
     }
@@ -57,13 +63,17 @@ struct Dig: SimulatedNetworkProgram {
     Use "dig -h" (or "dig -h | more") for complete list of options
     """
 
-  private static func applyDisplayOption(_ option: Substring, to options: inout SortedMap<String, Bool>) {
+  private static func applyDisplayOption(_ option: Substring, to options: inout SortedMap<String, Bool>)
+    throws(ToolUsageError)
+  {
     let isOff = option.hasPrefix("no")
     let name = String(isOff ? option.dropFirst(2) : option)
     if name == "all" {
       for part in ["cmd", "comments", "question", "answer", "stats"] { options[part] = !isOff }
-    } else {
+    } else if ["short", "cmd", "comments", "question", "answer", "stats", "authority", "additional"].contains(name) {
       options[name] = !isOff
+    } else {
+      throw ToolUsageError(tool: "dig", notModelled: "the option +\(option)")
     }
   }
 
@@ -79,7 +89,9 @@ struct Dig: SimulatedNetworkProgram {
     case .started:
       start = now
       out.post(.resolve(question))
-    case .resolved(_, let answer): printResponse(answer, server: server ?? "\(context.nameserver)", at: now, into: &out)
+    case .resolved(_, let own):
+      guard let answer = own.asAnswered(by: server, tool: "dig", in: context, into: &out) else { return }
+      printResponse(answer, server: server ?? "\(context.nameserver)", at: now, into: &out)
     case .signal(let signal): out.postExit(killedBySignal: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break

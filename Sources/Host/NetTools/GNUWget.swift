@@ -73,7 +73,9 @@ struct GNUWget: SimulatedNetworkProgram {
     case .failed(.outgoing(connection), let failure):
       deadline = nil
       logProgress("failed: \(NetworkErrorMessages.connectFailureMessage(failure, flavor: .debian)).\n", into: &out)
-      if failure == .timedOut { return retryOrGiveUp(reason: nil, in: context, at: now, into: &out) }
+      if failure == .timedOut || failure == .refused && options.retriesRefused {
+        return retryOrGiveUp(reason: nil, in: context, at: now, into: &out)
+      }
       finishCurrentURL(exitCode: 4, in: context, at: now, into: &out)
     case .received(.outgoing(connection), let bytes): handleResponseBytes(bytes, in: context, at: now, into: &out)
     case .finished(.outgoing(connection)):
@@ -118,6 +120,10 @@ struct GNUWget: SimulatedNetworkProgram {
     let last = url.target.split(separator: "/", omittingEmptySubsequences: false).last.map(String.init) ?? ""
     let name = (options.folder.map { $0 + "/" } ?? "") + (last.isEmpty ? "index.html" : last)
     fileName = options.output ?? name
+    if options.resumes, options.output == nil, context.read(fileName) != nil {
+      out.writeError("wget: resuming a download is not modelled; leave out -c")
+      return out.post(.exit(2))
+    }
     var number = 0
     while options.output == nil, context.read(fileName) != nil {
       number += 1
@@ -214,6 +220,7 @@ struct GNUWget: SimulatedNetworkProgram {
     let fields = head.start.split(separator: " ", maxSplits: 1).last.map(String.init) ?? ""
     let lines = [head.start] + head.headers.map { "\($0.name): \($0.value)" }
     logProgress(options.showsAnswer ? "\n" + lines.map { "  \($0)\n" }.joined() : fields + "\n", into: &out)
+    if options.showsAnswer, options.isQuiet || options.isBrief { for line in lines { out.writeError("  " + line) } }
     bodyStart = now
     guard status / 100 == 2 else { return true }
     let type = head.header("Content-Type").map { " [\($0.prefix { $0 != ";" }.trimmed())]" } ?? ""
@@ -244,8 +251,8 @@ struct GNUWget: SimulatedNetworkProgram {
     if status / 100 == 3, let location = head.header("Location") {
       logProgress("Location: \(location) [following]\n", into: &out)
       redirections += 1
-      if redirections > 20 {
-        logProgress("20 redirections exceeded.\n", into: &out)
+      if redirections > options.maxRedirects {
+        logProgress("\(options.maxRedirects) redirections exceeded.\n", into: &out)
         return finishCurrentURL(exitCode: 8, in: context, at: now, into: &out)
       }
       url = url.resolvingRedirect(location)
@@ -315,7 +322,7 @@ struct GNUWget: SimulatedNetworkProgram {
     logProgress(
       (reason.map { $0 + (count > 0 ? " " : "\n") } ?? "") + (mayTry ? "Retrying.\n\n" : "Giving up.\n\n"), into: &out)
     if !mayTry { return finishCurrentURL(exitCode: 4, in: context, at: now, into: &out) }
-    wake = now + .seconds(Int64(min(tries, 10)))
+    wake = now + max(.seconds(Int64(min(tries, options.maxRetryDelaySeconds))), .milliseconds(10))
   }
 
   private mutating func finishCurrentURL(

@@ -30,6 +30,9 @@ struct GetEnt: SimulatedNetworkProgram {
         flavor == .busybox
           ? "getent: Unknown database `\(database)'\n" + usage : "Unknown database: \(database)\n" + advice)
     }
+    if let word = arguments.first(where: { $0.hasPrefix("-") || $0 == "ahostsv6" }) {
+      throw ToolUsageError(tool: "getent", notModelled: word, remedy: "try `getent hosts NAME`")
+    }
     self.flavor = flavor
     self.database = database
     keys = arguments.dropFirst()

@@ -6,8 +6,6 @@ import SimSockets
 /// busybox queries A and AAAA records at once and prints each answer. BIND queries AAAA after A, and prints nothing for
 /// an empty AAAA answer.
 ///
-/// **Differs from Docker:** the lab's resolver answers, whichever server is named.
-///
 /// Source: busybox `networking/nslookup.c`; bind9 `bin/dig/nslookup.c`.
 struct NSLookup: SimulatedNetworkProgram {
   private let flavor: NetTool.ToolImplementation
@@ -29,11 +27,15 @@ struct NSLookup: SimulatedNetworkProgram {
         type = parts[1].uppercased()
       } else if flavor == .busybox, parts.first != "debug" {
         throw BusyboxUsageMessages.usageError(for: "nslookup", optionError: .unknown(String(word.dropFirst())))
+      } else {
+        throw ToolUsageError(tool: "nslookup", notModelled: "the option \(word)")
       }
     }
     guard let name = operands.first, operands.count < 3 else {
       // BIND's nslookup would read names from standard input.
-      throw flavor == .busybox ? BusyboxUsageMessages.usageError(for: "nslookup") : ToolUsageError("", code: 0)
+      throw flavor == .busybox
+        ? BusyboxUsageMessages.usageError(for: "nslookup")
+        : ToolUsageError(tool: "nslookup", notModelled: "the interactive mode", remedy: "use `nslookup NAME`")
     }
     self.flavor = flavor
     self.name = name
@@ -54,7 +56,10 @@ struct NSLookup: SimulatedNetworkProgram {
       guard let index = questions.firstIndex(of: question) else { return }
       answers[index] = answer
       let all = answers.compactMap { $0 }
-      if all.count == questions.count { printAnswers(all, in: context, into: &out) }
+      guard all.count == questions.count else { return }
+      guard let first = all[0].asAnswered(by: server, tool: "nslookup", in: context, into: &out) else { return }
+      // A server that does not know the name says so for every record type.
+      printAnswers(first == all[0] ? all : all.map { _ in first }, in: context, into: &out)
     case .signal(let signal): out.postExit(killedBySignal: signal)
     case .due, .input, .inputEnded, .connected, .failed, .accepted, .received, .finished, .reset, .echoed, .answered:
       break

@@ -30,6 +30,24 @@ extension DNSLookup {
 }
 
 extension DNSLookupResult {
+  /// Converts the answer of the program's own resolver to that of the server on its command line. A public resolver
+  /// knows none of the lab's names. For any other server, this ends the tool with an error and returns nil.
+  func asAnswered(
+    by server: String?, tool: String, in context: ProgramEnvironment, into out: inout Outbox<NetworkProgramAction>
+  ) -> DNSLookupResult? {
+    guard let server, server != context.nameserver.description else { return self }
+    guard ["1.0.0.1", "1.1.1.1", "8.8.4.4", "8.8.8.8", "9.9.9.9"].contains(server) else {
+      out.writeError("\(tool): the DNS server \(server) is not modelled; leave it out to ask \(context.nameserver)")
+      out.post(.exit(2))
+      return nil
+    }
+    switch self {
+    case .addresses(let addresses) where addresses.contains(where: \.isPrivate): return .unknown
+    case .names: return .unknown
+    default: return self
+    }
+  }
+
   /// The DNS error code, such as `NXDOMAIN`; nil for a successful answer.
   var rcode: String? {
     switch self {

@@ -35,7 +35,7 @@ public enum NetTool {
       case "dig": return try Dig(arguments, flavor: flavor)
       case "getent": return try GetEnt(arguments, flavor: flavor)
       case "nc": return try Netcat.makeProgram(arguments, flavor: flavor)
-      case "mariadb-admin", "mysqladmin", "pg_isready": return DatabaseReadinessCheck(String(name), arguments)
+      case "mariadb-admin", "mysqladmin", "pg_isready": return try DatabaseReadinessCheck(String(name), arguments)
       case "nslookup": return try NSLookup(arguments, flavor: flavor)
       case "ping": return try Ping(arguments, flavor: flavor)
       case "redis-cli": return try RedisCLI(arguments, isTerminal: isTerminal)
@@ -59,6 +59,25 @@ struct ToolUsageError: Error {
   init(_ text: String, code: Int32 = 1) {
     self.text = text
     self.code = code
+  }
+
+  /// Creates the refusal of something that the real tool can do.
+  init(tool: String, notModelled subject: String, remedy: String = "leave it out") {
+    self.init("\(tool): \(subject) is not modelled; \(remedy)", code: 2)
+  }
+}
+
+extension ToolSyntax {
+  /// Parses a network tool's arguments. `realError` words the errors that the real tool would also report.
+  func parse(_ arguments: ArraySlice<String>, of tool: String, realError: (ToolArgumentError) -> ToolUsageError)
+    throws(ToolUsageError) -> ParsedToolArguments
+  {
+    do { return try parse(arguments) } catch {
+      switch error {
+      case .unknown, .missing: throw realError(error)
+      case .notModelled, .invalidNumber, .extraOperand: throw ToolUsageError("\(tool): \(explain(error))", code: 2)
+      }
+    }
   }
 }
 

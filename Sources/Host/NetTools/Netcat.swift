@@ -18,6 +18,9 @@ struct Netcat: SimulatedNetworkProgram {
   private let verbosity: Int
   /// Whether the connection is half-closed at the end of standard input.
   private let halfClosesAtEOF: Bool
+  /// How long `nc -q` goes on after the end of standard input.
+  private let quitDelay: Duration?
+  private var quitTime: Instant?
 
   private var address: IPv4Address?
   /// The index in `ports` of the port that is being tried. The index also serves as the number of that connection's
@@ -32,16 +35,16 @@ struct Netcat: SimulatedNetworkProgram {
   private var isInputOver = false
   private var isPeerOver = false
 
+  private static let busyboxSyntax: ToolSyntax = ToolSyntax("n u v z l k w= p=", notModelled: "e i o s", maxOperands: 2)
+  private static let openBSDSyntax: ToolSyntax = ToolSyntax(
+    "4 n u v z l k N w= p= q#", notModelled: "6 C D F I M O S T U V W X Z d i m r s t x", maxOperands: 2)
+
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
   static func makeProgram(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError)
     -> any SimulatedNetworkProgram
   {
-    let options: ParsedToolArguments
-    do throws(ParsedToolArguments.ParseError) {
-      options = try ParsedToolArguments(
-        arguments, short: flavor == .busybox ? "nuvzlkw:i:p:s:o:" : "46CDdFhklNnrStUuvZzI:i:M:m:O:p:q:s:T:V:W:w:X:x:")
-    } catch {
-      throw flavor == .busybox
+    let options = try (flavor == .busybox ? busyboxSyntax : openBSDSyntax).parse(arguments, of: "nc") { error in
+      flavor == .busybox
         ? BusyboxUsageMessages.usageError(for: "nc", optionError: error)
         : ToolUsageError("nc: \(error.text)\n\(Netcat.usage)")
     }
@@ -55,6 +58,11 @@ struct Netcat: SimulatedNetworkProgram {
     }
     guard options.operands.count > 1 else {
       throw flavor == .busybox ? BusyboxUsageMessages.usageError(for: "nc") : ToolUsageError("nc: missing port number")
+    }
+    if options.hasOption("p") { throw ToolUsageError(tool: "nc", notModelled: "a source port (-p)") }
+    if options.hasOption("n"), flavor == .debian, IPv4Address(typed: host) == nil {
+      throw ToolUsageError(
+        "nc: getaddrinfo for host \"\(host)\" port \(options.operands[1]): Name or service not known")
     }
     let text = options.operands[1]
     let ends = text.split(separator: "-", omittingEmptySubsequences: false).compactMap { UInt16($0) }
@@ -73,7 +81,8 @@ struct Netcat: SimulatedNetworkProgram {
     }
     isScan = options.hasOption("z")
     verbosity = options.allValues(of: "v").count
-    halfClosesAtEOF = flavor == .busybox || options.hasOption("N")
+    halfClosesAtEOF = flavor == .busybox || options.hasOption("N") || options.hasOption("q")
+    quitDelay = options["q"].flatMap { Duration(seconds: $0) }
   }
 
   private static let usage = """
@@ -84,7 +93,7 @@ struct Netcat: SimulatedNetworkProgram {
     \t  [destination] [port]
     """
 
-  var nextDeadline: Instant? { deadline }
+  var nextDeadline: Instant? { earliest(deadline, quitTime) }
 
   mutating func step(
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
@@ -111,6 +120,7 @@ struct Netcat: SimulatedNetworkProgram {
               ? NetworkErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor) : reason))
         out.post(.exit(1))
       }
+    case .due where (quitTime ?? .distantFuture) <= now: out.post(.exit(0))
     case .due: if let deadline, deadline <= now { handleTimeout(in: context, at: now, into: &out) }
     case .connected(.outgoing(index)): handleConnected(in: context, at: now, into: &out)
     case .failed(.outgoing(index), let failure):
@@ -129,7 +139,7 @@ struct Netcat: SimulatedNetworkProgram {
     case .input(let bytes): handleInput(bytes, at: now, into: &out)
     case .inputEnded:
       isInputOver = true
-      if isUp, !isScan { handleEndOfInput(into: &out) }
+      if isUp, !isScan { handleEndOfInput(at: now, into: &out) }
     case .signal(let signal): out.postExit(killedBySignal: signal)
     case .accepted, .connected, .failed, .received, .finished, .reset, .echoed, .answered: break
     }
@@ -173,7 +183,7 @@ struct Netcat: SimulatedNetworkProgram {
     if !early.isEmpty { out.post(.send(.outgoing(index), early)) }
     early = []
     resetIdleTimer(from: now)
-    if isInputOver { handleEndOfInput(into: &out) }
+    if isInputOver { handleEndOfInput(at: now, into: &out) }
   }
 
   private mutating func handleConnectFailure(
@@ -236,7 +246,8 @@ struct Netcat: SimulatedNetworkProgram {
     }
   }
 
-  private mutating func handleEndOfInput(into out: inout Outbox<NetworkProgramAction>) {
+  private mutating func handleEndOfInput(at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
+    quitTime = quitDelay.map { now + $0 }
     if halfClosesAtEOF, !isPeerOver { out.post(.finish(.outgoing(index))) }
     exitIfFinished(into: &out)
   }

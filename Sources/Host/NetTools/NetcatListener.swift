@@ -14,6 +14,12 @@ struct NetcatListener: SimulatedNetworkProgram {
   private let isVerbose: Bool
   /// Whether the connection is half-closed at the end of standard input.
   private let halfClosesAtEOF: Bool
+  /// How long `nc -q` goes on after the end of standard input.
+  private let quitDelay: Duration?
+  private var quitTime: Instant?
+  /// How long busybox's `nc -w` waits for a client. OpenBSD's waits forever.
+  private let acceptTimeout: Duration?
+  private var acceptDeadline: Instant?
 
   /// The connected clients with their unread data. The first is being served.
   private var peers: [ConnectedClient] = []
@@ -39,13 +45,19 @@ struct NetcatListener: SimulatedNetworkProgram {
       throw ToolUsageError(
         flavor == .busybox ? "nc: invalid number '\(text ?? "")'" : "nc: port number invalid: \(text ?? "")")
     }
+    if let other = options.operands.first(where: { $0 != text && $0 != "0.0.0.0" }) {
+      throw ToolUsageError(
+        tool: "nc", notModelled: "the operand '\(other)' of a listener", remedy: "use `nc -l -p PORT`")
+    }
     openPort = ListeningPort(port, options.hasOption("u") ? .udp : .tcp)
     isLasting = options.hasOption("k")
     isVerbose = options.hasOption("v")
-    halfClosesAtEOF = flavor == .busybox || options.hasOption("N")
+    halfClosesAtEOF = flavor == .busybox || options.hasOption("N") || options.hasOption("q")
+    quitDelay = options["q"].flatMap { Duration(seconds: $0) }
+    acceptTimeout = flavor == .busybox ? options["w"].flatMap { Duration(seconds: $0) } : nil
   }
 
-  var nextDeadline: Instant? { nil }
+  var nextDeadline: Instant? { earliest(quitTime, acceptDeadline) }
 
   mutating func step(
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
@@ -53,10 +65,12 @@ struct NetcatListener: SimulatedNetworkProgram {
   ) {
     switch event {
     case .started:
+      acceptDeadline = acceptTimeout.map { now + $0 }
       if isVerbose, let port = openPort?.number {
         out.writeError(flavor == .busybox ? "listening on [::]:\(port) ..." : "Listening on 0.0.0.0 \(port)")
       }
     case .accepted(let socket, _, let address):
+      acceptDeadline = nil
       peers.append(ConnectedClient(socket: socket, address: address))
       if peers.count == 1 { serveNextWaitingClient(into: &out) }
     case .received(let socket, let bytes):
@@ -71,8 +85,13 @@ struct NetcatListener: SimulatedNetworkProgram {
       if let peer = peers.first, halfClosesAtEOF { out.post(.finish(peer.socket)) }
       closeClientIfFinished(into: &out)
     case .signal(let signal): out.postExit(killedBySignal: signal)
+    case .due where (quitTime ?? .distantFuture) <= now: out.post(.exit(0))
+    case .due where (acceptDeadline ?? .distantFuture) <= now:
+      out.writeError("nc: timeout")
+      out.post(.exit(1))
     case .due, .resolved, .connected, .failed, .echoed, .answered: break
     }
+    if isInputOver, !peers.isEmpty, quitTime == nil { quitTime = quitDelay.map { now + $0 } }
   }
 
   private mutating func updateClient(on socket: SocketID, _ body: (inout ConnectedClient) -> Void) {

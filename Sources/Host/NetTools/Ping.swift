@@ -19,7 +19,6 @@ struct Ping: SimulatedNetworkProgram {
   private let size: Int
   private let hops: Int
   private let isQuiet: Bool
-  private let source: String?
 
   private var address: IPv4Address?
   private var account = PingStatistics()
@@ -33,15 +32,16 @@ struct Ping: SimulatedNetworkProgram {
   private var peer: String?
   private var heldLines: [String] = []
 
+  private static let syntax: ToolSyntax = ToolSyntax(
+    "q v c= s= t= w= W= n i= 4", notModelled: "6 A D I M O a b f p", maxOperands: 1)
+
   init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
-    let options: ParsedToolArguments
-    do throws(ParsedToolArguments.ParseError) {
-      options = try ParsedToolArguments(arguments, short: "qvAc:s:t:w:W:I:np:i:46DOf")
-    } catch {
-      if flavor == .busybox { throw BusyboxUsageMessages.usageError(for: "ping", optionError: error) }
-      throw ToolUsageError("ping: \(error.text)", code: 2)
+    let options = try Self.syntax.parse(arguments, of: "ping") { error in
+      flavor == .busybox
+        ? BusyboxUsageMessages.usageError(for: "ping", optionError: error)
+        : ToolUsageError("ping: \(error.text)", code: 2)
     }
-    guard let host = options.operands.first, options.operands.count == 1 || flavor == .debian else {
+    guard let host = options.operands.first else {
       if flavor == .busybox { throw BusyboxUsageMessages.usageError(for: "ping") }
       throw ToolUsageError("ping: usage error: Destination address required")
     }
@@ -57,7 +57,6 @@ struct Ping: SimulatedNetworkProgram {
     timeout = try Ping.parseDuration(options["W"], flavor: flavor) ?? .seconds(10)
     duration = try Ping.parseDuration(options["w"], flavor: flavor)
     isQuiet = options.hasOption("q")
-    source = options["I"]
     // iputils does no reverse lookup if the host was given as an address.
     if flavor == .busybox || options.hasOption("n") || IPv4Address(typed: host) != nil { peer = "" }
   }
@@ -71,7 +70,7 @@ struct Ping: SimulatedNetworkProgram {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
-        startPinging(address, in: context, at: now, into: &out)
+        startPinging(address, at: now, into: &out)
       } else {
         out.post(.resolve(DNSLookup(host)))
       }
@@ -79,7 +78,7 @@ struct Ping: SimulatedNetworkProgram {
       if question.kind == .pointer {
         handleReverseLookup(answer, at: now, into: &out)
       } else if case .addresses(let addresses) = answer, let first = addresses.first {
-        startPinging(first, in: context, at: now, into: &out)
+        startPinging(first, at: now, into: &out)
       } else {
         out.writeError(
           "ping: " + NetworkErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor))
@@ -99,17 +98,15 @@ struct Ping: SimulatedNetworkProgram {
   }
 
   private mutating func startPinging(
-    _ address: IPv4Address, in context: ProgramEnvironment, at now: Instant,
+    _ address: IPv4Address, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     self.address = address
     switch flavor {
     case .busybox:
-      let from = source.flatMap { IPv4Address($0) }.map { " from \($0)" } ?? ""
-      out.print("PING \(host) (\(address))\(from): \(size) data bytes")
+      out.print("PING \(host) (\(address)): \(size) data bytes")
     case .debian:
-      let from = source.map { " from \(context.addresses.first ?? address) \($0):" } ?? ""
-      out.print("PING \(host) (\(address))\(from) \(size)(\(size + 28)) bytes of data.")
+      out.print("PING \(host) (\(address)) \(size)(\(size + 28)) bytes of data.")
     }
     deadline = duration.map { now + $0 }
     nextPing = now

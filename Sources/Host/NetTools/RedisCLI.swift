@@ -37,21 +37,23 @@ struct RedisCLI: SimulatedNetworkProgram {
   /// The time of the next repetition, with `-i`.
   private var wakeTime: Instant?
 
+  private static let syntax: ToolSyntax = ToolSyntax(
+    "h= p= a|pass= n# r# i= u= x c 2 e raw no-raw user= no-auth-warning version",
+    notModelled: "3 D X d s t bigkeys cluster csv eval json latency pipe scan stat tls", stopsAtFirstOperand: true)
+
   init(_ arguments: ArraySlice<String>, isTerminal: Bool) throws(ToolUsageError) {
-    do throws(ParsedToolArguments.ParseError) {
-      options = try ParsedToolArguments(
-        arguments, short: "h:p:a:n:r:i:u:s:d:D:xXc23e",
-        long: [
-          "raw": "raw", "no-raw": "no-raw", "user": "user:", "pass": "a:", "no-auth-warning": "no-auth-warning",
-          "version": "version",
-        ], stopsAtFirstOperand: true)
-    } catch {
-      let name =
-        switch error {
-        case .unknown(let name), .missing(let name): (name.count == 1 ? "-" : "--") + name
-        }
-      throw ToolUsageError("Unrecognized option or bad number of args for: '\(name)'")
+    var options = try Self.syntax.parse(arguments, of: "redis-cli") { error in
+      switch error {
+      case .unknown(let name), .missing(let name):
+        ToolUsageError("Unrecognized option or bad number of args for: '\(ToolSyntax.withDashes(name))'")
+      default: ToolUsageError(error.text)
+      }
     }
+    if let text = options["u"] { options.parsedOptions += try Self.options(inURL: text) }
+    if let text = options["i"], Duration(seconds: text) == nil {
+      throw ToolUsageError("redis-cli: invalid interval '\(text)'")
+    }
+    self.options = options
     if options.hasOption("version") { throw ToolUsageError("redis-cli 7.4.2", code: 0) }
     host = options["h"] ?? "127.0.0.1"
     guard let port = UInt16(options["p"] ?? "6379") else { throw ToolUsageError("Invalid server port.") }
@@ -64,6 +66,20 @@ struct RedisCLI: SimulatedNetworkProgram {
       let times = min(max(1, Int(options["r"] ?? "1") ?? 1), 1_000_000)
       queue = Array(repeating: options.operands.map { Array($0.utf8) }, count: times)
     }
+  }
+
+  /// Returns the options that `-u redis://USER:PASSWORD@HOST:PORT/DATABASE` stands for.
+  private static func options(inURL text: String) throws(ToolUsageError) -> [ParsedToolArguments.ParsedOption] {
+    let url = WebURL(text)
+    guard url.scheme == "redis" else {
+      throw ToolUsageError(tool: "redis-cli", notModelled: "this URI scheme", remedy: "use redis://")
+    }
+    let login = url.credentials?.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false) ?? []
+    let options: [ParsedToolArguments.ParsedOption] = [
+      ("h", url.host), ("p", url.portText ?? ""), ("n", String(url.target.dropFirst())),
+      ("user", String(login.dropLast().first ?? "")), ("a", String(login.last ?? "")),
+    ]
+    return options.filter { !$0.value.isEmpty }
   }
 
   var nextDeadline: Instant? { wakeTime }
@@ -178,6 +194,9 @@ struct RedisCLI: SimulatedNetworkProgram {
         if greetings > 0 {
           greetings -= 1
           if case .error(let text) = reply { out.writeError("AUTH failed: \(text)") }
+        } else if case .error(let text) = reply, options.hasOption("e"), !isInteractive {
+          out.writeError(text)
+          return out.post(.exit(1))
         } else if isShown {
           out.writeStandardOutput(reply.formatted())
         } else {

@@ -16,12 +16,12 @@ struct Telnet: SimulatedNetworkProgram {
   private var early: [UInt8] = []
   private var isInputOver = false
 
+  private static let syntax: ToolSyntax = ToolSyntax(
+    "4", notModelled: "6 8 E F K L S X a c d e f k l n r x", maxOperands: 2)
+
   init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation, isTerminal: Bool) throws(ToolUsageError) {
-    let options: ParsedToolArguments
-    do throws(ParsedToolArguments.ParseError) {
-      options = try ParsedToolArguments(arguments, short: flavor == .busybox ? "al:" : "468acdEe:FfKkLl:n:rS:X:x")
-    } catch {
-      throw flavor == .busybox
+    let options = try Self.syntax.parse(arguments, of: "telnet") { error in
+      flavor == .busybox
         ? BusyboxUsageMessages.usageError(for: "telnet", optionError: error)
         : ToolUsageError("telnet: \(error.text)", code: 64)
     }

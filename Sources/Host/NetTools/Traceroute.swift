@@ -30,12 +30,12 @@ struct Traceroute: SimulatedNetworkProgram {
   private var names: SortedMap<IPv4Address, String> = [:]
   private var isAsking = false
 
+  private static let syntax: ToolSyntax = ToolSyntax(
+    "4 I U n m= q= w=", notModelled: "6 F N T d f i l p r s t v z", maxOperands: 1)
+
   init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
-    let options: ParsedToolArguments
-    do throws(ParsedToolArguments.ParseError) {
-      options = try ParsedToolArguments(arguments, short: "46FIlnrvdTUf:m:q:p:t:w:s:i:z:N:")
-    } catch {
-      throw flavor == .busybox
+    let options = try Self.syntax.parse(arguments, of: "traceroute") { error in
+      flavor == .busybox
         ? BusyboxUsageMessages.usageError(for: "traceroute", optionError: error)
         : ToolUsageError("traceroute: \(error.text)", code: 2)
     }

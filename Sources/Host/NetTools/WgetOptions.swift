@@ -15,6 +15,10 @@ struct WgetOptions {
   let isQuiet: Bool
   /// Whether GNU `wget` prints only one line for each file (`-nv`).
   let isBrief: Bool
+  let resumes: Bool
+  let retriesRefused: Bool
+  let maxRetryDelaySeconds: Int
+  let maxRedirects: Int
   let isSpider: Bool
   let showsAnswer: Bool
   private let flavor: NetTool.ToolImplementation
@@ -29,7 +33,11 @@ struct WgetOptions {
     output = options["O"]
     folder = options["P"]
     hasExplicitTimeout = options.hasOption("T")
-    isQuiet = options.hasOption("q")
+    isQuiet = options.hasOption("q") || options.hasOption("o")
+    resumes = options.hasOption("c")
+    retriesRefused = options.hasOption("retry-connrefused")
+    maxRetryDelaySeconds = options.number("waitretry") ?? 10
+    maxRedirects = options.number("max-redirect") ?? 20
     // `-nv` and similar options are parsed as `-n` with a value.
     isBrief = !isQuiet && (options.hasOption("no-verbose") || options.allValues(of: "n").contains { $0.hasPrefix("v") })
     isSpider = options.hasOption("spider")
@@ -59,21 +67,20 @@ struct WgetOptions {
     -> ParsedToolArguments
   {
     let usage = "\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options."
-    let options: ParsedToolArguments
-    do throws(ParsedToolArguments.ParseError) {
-      options =
-        flavor == .busybox
-        ? try ParsedToolArguments(arguments, short: "cqSO:o:P:Y:U:T:t:n:", long: busyboxNames)
-        : try ParsedToolArguments(
-          arguments, short: "46cqvSO:o:P:U:T:t:n:e:a:i:w:Nbdkrpxl:HLmKEA:R:D:I:X:B:Q:", long: gnuNames)
-    } catch {
-      throw flavor == .busybox
+    let options = try (flavor == .busybox ? busyboxSyntax : gnuSyntax).parse(arguments, of: "wget") { error in
+      flavor == .busybox
         ? BusyboxUsageMessages.usageError(for: "wget", optionError: error)
         : ToolUsageError("wget: \(error.text)\(usage)", code: 2)
     }
     if options.operands.isEmpty {
       throw flavor == .busybox
         ? BusyboxUsageMessages.usageError(for: "wget") : ToolUsageError("wget: missing URL\(usage)")
+    }
+    if let path = options["o"], path != "/dev/null" {
+      throw ToolUsageError(tool: "wget", notModelled: "a log file", remedy: "use 2>FILE")
+    }
+    if flavor == .debian, let letters = options.allValues(of: "n").first(where: { $0 != "v" }) {
+      throw ToolUsageError(tool: "wget", notModelled: "the option -n\(letters)")
     }
     for text in options.operands where flavor == .debian {
       let url = WebURL(text)
@@ -84,19 +91,17 @@ struct WgetOptions {
     return options
   }
 
-  private static let commonNames = [
-    ("continue", "c"), ("quiet", "q"), ("server-response", "S"), ("output-document", "O:"), ("output-file", "o:"),
-    ("directory-prefix", "P:"), ("user-agent", "U:"), ("timeout", "T:"), ("tries", "t:"), ("header", "header:"),
-    ("post-data", "post-data:"), ("spider", "spider"), ("no-check-certificate", "no-check-certificate"),
-  ]
-  private static let busyboxNames: SortedMap<String, String> = SortedMap(commonNames + [("proxy", "Y:")])
-  private static let gnuNames: SortedMap<String, String> = SortedMap(
-    commonNames + [
-      ("no-verbose", "no-verbose"), ("no-proxy", "no-proxy"), ("read-timeout", "T:"), ("connect-timeout", "T:"),
-      ("dns-timeout", "dns-timeout:"), ("retry-connrefused", "retry-connrefused"), ("progress", "progress:"),
-      ("show-progress", "show-progress"), ("wait", "w:"), ("waitretry", "waitretry:"),
-      ("max-redirect", "max-redirect:"),
-    ])
+  private static let commonOptions: String = """
+    c|continue q|quiet S|server-response O|output-document= o|output-file= P|directory-prefix= U|user-agent= t|tries=
+    header= post-data= spider no-check-certificate n= no-verbose
+    """
+  /// The real busybox also accepts `-t`, `-n` and `--no-verbose` without an effect.
+  private static let busyboxSyntax: ToolSyntax = ToolSyntax(
+    commonOptions + " T|timeout= Y|proxy=", notModelled: "post-file")
+  private static let gnuSyntax: ToolSyntax = ToolSyntax(
+    commonOptions + " T|timeout|read-timeout|connect-timeout= 4 v no-proxy retry-connrefused waitretry# max-redirect#",
+    notModelled:
+      "6 A B D E H I K L N Q R X a b d e i k l m p r w x dns-timeout method post-file progress show-progress wait")
 
   // MARK: The request
 

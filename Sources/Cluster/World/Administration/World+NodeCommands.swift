@@ -63,9 +63,7 @@ extension World {
     case "ufw": return try runUFW(command)
     case "firewall-cmd": return try runFirewallCmd(command)
     case "netstat", "ss":
-      return NodeAdminCommandResult(
-        output: NetstatRow.formatListing(
-          of: listeningSockets(of: command.host), commandLine: [command.name] + command.arguments))
+      return NetstatRow.list(listeningSockets(of: command.host), toolName: command.name, arguments: command.arguments)
     case "exportfs": return try runExportfs(command)
     case "ip", "ifconfig": applyFault(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
     default: try runShutdownCommand(command)

@@ -129,13 +129,29 @@ extension World {
     }
     for leg in path.legs where network.samplePacketLoss(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
     let time = oneWayLatency(of: path) + oneWayLatency(of: path) + extra
-    // Each link on the path counts as one hop, and the internet as three more.
-    let isExpired = hops <= path.legs.count + (extra > .zero ? 3 : 0)
-    let router = origin.host.map { self.address(of: $0) } ?? World.outsideAddress
+    let routers = routers(from: origin, to: address, crossesInternet: extra > .zero)
+    let router = routers.dropFirst(max(0, hops - 1)).first
     traffic.scheduleDelivery(
       InFlightNetworkEvent(
-        to: sender, event: .echoed(number, from: isExpired ? router : address, after: time, isExpired: isExpired)),
+        to: sender, event: .echoed(number, from: router ?? address, after: time, isExpired: router != nil)),
       at: now + time)
+  }
+
+  /// Returns the routers that a packet passes, in order. There are none within one network, even if it is an overlay
+  /// that spans nodes. The internet's own routers are left out.
+  private mutating func routers(from origin: TrafficOrigin, to address: IPv4Address, crossesInternet: Bool)
+    -> [IPv4Address]
+  {
+    let uplink = crossesInternet ? [World.outsideAddress] : []
+    guard case .container(let host, let id) = originTreatingNodeContainerAsNode(origin),
+      let container = self[host].engine.networkNamespaceOwner(of: id), !address.isLoopback,
+      address != self.address(of: host)
+    else { return uplink }
+    let endpoints = container.endpoints + [container.gatewayEndpoint].compactMap { $0 }
+    let networks = endpoints.compactMap { self[host].engine.network($0.network) }
+    if networks.contains(where: { $0.subnet?.contains(address) == true }) { return [] }
+    let gateways = networks.filter { !$0.hasSwarmAddresses && !$0.isInternal }.compactMap(\.gateway)
+    return gateways.prefix(1) + uplink
   }
 
   private mutating func pingPathAndExtraLatency(from origin: TrafficOrigin, to address: IPv4Address) -> (
@@ -199,16 +215,5 @@ extension TrafficOrigin {
     case .container(let host, _), .node(let host): host
     case .outside: nil
     }
-  }
-}
-
-extension IPv4Address {
-  /// Whether the address is not publicly routable: private, loopback, link-local or multicast.
-  ///
-  /// Source: RFC 1918, RFC 3927, RFC 5771.
-  public var isPrivate: Bool {
-    let (first, second) = (raw >> 24, raw >> 16 & 0xFF)
-    return [0, 10, 127].contains(first) || first >= 224 || (first, second) == (192, 168)
-      || (first, second) == (169, 254) || (first == 172 && (16...31).contains(second))
   }
 }

@@ -4,37 +4,15 @@ import SimBase
 /// Applets that create users and groups. They accept the options of the busybox, Debian and shadow-utils versions,
 /// because Dockerfiles use all three.
 enum AccountApplets {
-  /// A command's parsed options, keyed by letter or long name, and its operands.
-  private struct ParsedArguments {
-    private var options = SortedMap<String, String>()
-    let operands: [String]
-
-    private static let withValue = [
-      "c", "d", "g", "G", "h", "k", "K", "p", "s", "u", "--comment", "--gecos", "--gid", "--groups", "--home",
-      "--home-dir", "--ingroup", "--password", "--shell", "--uid",
-    ]
-
-    init(_ arguments: [String]) {
-      var reader = CommandLineOptionReader(arguments)
-      while let option = reader.nextOption() {
-        let (name, value) = splitAssignment(option)
-        options[name] = value ?? (ParsedArguments.withValue.contains(name) ? reader.takeOptionValue() : "")
-      }
-      operands = reader.operands
-    }
-
-    subscript(names: String...) -> String? { names.compactMap { options[$0] }.first }
-
-    /// Returns the first unused ID, starting at 100 for system accounts and at 1000 for the others.
-    func firstUnusedID(in file: AccountFile) -> UInt32 {
-      var number: UInt32 = self["S", "r", "--system"] == nil ? 1_000 : 100
-      while file.entryForID(Int(number)) != nil { number += 1 }
-      return number
-    }
+  /// Returns the first unused ID, starting at 100 for system accounts and at 1000 for the others.
+  private static func firstUnusedID(in file: AccountFile, options: ParsedToolArguments) -> UInt32 {
+    var number: UInt32 = options.hasOption("system") ? 100 : 1_000
+    while file.entryForID(Int(number)) != nil { number += 1 }
+    return number
   }
 
   static func addGroup(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    let parsed = ParsedArguments(invocation.arguments)
+    let parsed = invocation.options
     let groups = AccountFile.readGroupFile(in: invocation.files)
     guard let name = parsed.operands.first else { return invocation.failWithError("missing operand") }
     if parsed.operands.count > 1 {
@@ -43,12 +21,12 @@ enum AccountApplets {
     if groups.findEntry(nameOrID: name) != nil {
       return parsed["f"] == nil ? invocation.failWithError("group '\(name)' in use") : .done(0)
     }
-    let number = parsed["g", "--gid"].flatMap { UInt32($0) } ?? parsed.firstUnusedID(in: groups)
+    let number = parsed["gid"].flatMap { UInt32($0) } ?? firstUnusedID(in: groups, options: parsed)
     return rewriteFileLines(at: "/etc/group", invocation: &invocation) { $0 + ["\(name):x:\(number):"] }
   }
 
   static func addUser(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    let parsed = ParsedArguments(invocation.arguments)
+    let parsed = invocation.options
     let isShadows = invocation.name == "useradd"
     let users = AccountFile.readPasswdFile(in: invocation.files)
     let groups = AccountFile.readGroupFile(in: invocation.files)
@@ -57,26 +35,31 @@ enum AccountApplets {
       return addUserToGroups(name, groupNames: [parsed.operands[1]], invocation: &invocation)
     }
     if users.findEntry(nameOrID: name) != nil { return invocation.failWithError("user '\(name)' in use") }
-    let number = parsed["u", "--uid"].flatMap { UInt32($0) } ?? parsed.firstUnusedID(in: users)
-    let requested = parsed[isShadows ? "g" : "G", "--gid", "--ingroup"]
+    let number = parsed["uid"].flatMap { UInt32($0) } ?? firstUnusedID(in: users, options: parsed)
+    // busybox takes the group as a second operand, and creates it if it has the name of the user.
+    let groupOperand = parsed.operands.first { $0 != name }
+    let requested = parsed["gid"] ?? groupOperand ?? (parsed.hasOption("N") ? "100" : nil)
     let known = groups.resolveAccountID(nameOrNumber: requested ?? name)
     if let requested, known == nil { return invocation.failWithError("unknown group \(requested)") }
-    let group = known ?? (groups.entryForID(Int(number)) == nil ? number : parsed.firstUnusedID(in: groups))
-    let home = parsed["d", "h", "--home", "--home-dir"] ?? "/home/\(name)"
+    let group = known ?? (groups.entryForID(Int(number)) == nil ? number : firstUnusedID(in: groups, options: parsed))
+    let home = parsed["home"] ?? "/home/\(name)"
     do throws(FileError) {
-      let line = "\(name):x:\(number):\(group)::\(home):\(parsed["s", "--shell"] ?? "/bin/sh")\n"
+      let line = "\(name):x:\(number):\(group):\(parsed["comment"] ?? ""):\(home):\(parsed["shell"] ?? "/bin/sh")\n"
       try invocation.files.append("/etc/passwd", contents: Array(line.utf8), at: invocation.now)
+      if let hash = parsed["p"] {
+        try invocation.files.append("/etc/shadow", contents: Array("\(name):\(hash):::::::\n".utf8), at: invocation.now)
+      }
       if known == nil {
         try invocation.files.append("/etc/group", contents: Array("\(name):x:\(group):\n".utf8), at: invocation.now)
       }
-      if isShadows ? parsed["m", "--create-home"] != nil : parsed["H", "--no-create-home"] == nil {
+      if isShadows ? parsed["m"] != nil : parsed["H"] == nil {
         try invocation.files.makeDirectory(home, createsParents: true, at: invocation.now)
         try invocation.files.setOwner(of: home, user: number, group: group)
       }
     } catch {
       return invocation.failWithError("/etc/passwd: \(error.message)")
     }
-    let others = isShadows ? parsed["G", "--groups"] ?? "" : ""
+    let others = parsed["groups"] ?? ""
     return addUserToGroups(name, groupNames: others.split(separator: ",").map(String.init), invocation: &invocation)
   }
 
@@ -101,12 +84,8 @@ enum AccountApplets {
   ///
   /// **Differs from Docker:** whichever hash is asked for, it writes SHA-1, which the lab's registries can check.
   static func runHtpasswd(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var reader = CommandLineOptionReader(invocation.arguments)
-    var letters: [String] = []
-    while let letter = reader.nextOption() {
-      if letter == "C" { _ = reader.takeOptionValue() } else { letters.append(letter) }
-    }
-    let operands = reader.operands
+    let letters = invocation.options.parsedOptions.map(\.name)
+    let operands = invocation.operands
     guard letters.contains("b"), operands.count == (letters.contains("n") ? 2 : 3) else {
       return invocation.failWithError(
         "only `-nb USER PASSWORD` and `[-c] -b FILE USER PASSWORD` are modelled", exitStatus: 2)

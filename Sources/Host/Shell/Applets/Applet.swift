@@ -10,7 +10,7 @@ enum Applet: String, CaseIterable, Sendable {
   case sha256sum, sleep, sort, stat, sync, tac, tail, tee, test, touch, tr, tty, uname, uniq, usleep, wc, whoami, id,
     xargs, yes
   case addgroup, adduser, groupadd, useradd, envsubst, htpasswd, sudo, sysctl, tar, watch
-  case diff, jq, less, more
+  case arch, diff, jq, less, more
   case bracket = "["
 
   static let names: [String] = allCases.map(\.rawValue)
@@ -29,7 +29,12 @@ enum Applet: String, CaseIterable, Sendable {
     /// The file descriptors that are connected to a terminal.
     var terminals: Set<Int> = []
     var isInBusyboxContainer: Bool = false
+    /// The parsed arguments, if the applet has a `ToolSyntax`.
+    var options: ParsedToolArguments = ParsedToolArguments()
+    var writesToFile: Bool = false
     var sink = AppletOutput()
+
+    var operands: [String] { options.operands }
 
     func absolutePath(of path: String) -> String { FileTree.absolutePath(path, from: directory) }
 
@@ -55,6 +60,15 @@ enum Applet: String, CaseIterable, Sendable {
   }
 
   func start(_ invocation: inout Invocation) -> StartResult {
+    if let syntax = Self.syntaxes[self] {
+      do { invocation.options = try syntax.parse(invocation.arguments) } catch {
+        return invocation.failWithError(syntax.explain(error), exitStatus: usageErrorStatus)
+      }
+    }
+    return run(&invocation)
+  }
+
+  private func run(_ invocation: inout Invocation) -> StartResult {
     switch self {
     case .addgroup, .groupadd: AccountApplets.addGroup(&invocation)
     case .adduser, .useradd: AccountApplets.addUser(&invocation)
@@ -72,7 +86,7 @@ enum Applet: String, CaseIterable, Sendable {
     case .chown: FileApplets.runChown(&invocation)
     case .column: ColumnApplet.start(&invocation)
     case .sync: .done(0)
-    case .cp: FileApplets.runCp(&invocation)
+    case .cp: FileTransferApplets.runCp(&invocation)
     case .cut: CutFilter.start(&invocation)
     case .date: DateApplet.start(&invocation)
     case .dd: DDApplet.start(&invocation)
@@ -88,37 +102,38 @@ enum Applet: String, CaseIterable, Sendable {
     case .id: InfoPrintingApplets.runId(&invocation)
     case .jq: JQFilter.start(&invocation)
     case .less, .more: PagerApplet.start(&invocation)
-    case .ln: FileApplets.runLn(&invocation)
+    case .ln: FileTransferApplets.runLn(&invocation)
     case .ls: LsApplet.start(&invocation)
     case .md5sum: invocation.failWithError("not simulated; use sha256sum")
     case .mkdir: FileApplets.runMkdir(&invocation)
     case .mktemp: FileApplets.runMktemp(&invocation)
-    case .mv: FileApplets.runMv(&invocation)
+    case .mv: FileTransferApplets.runMv(&invocation)
     case .nl: NlApplet.start(&invocation)
-    case .nproc: InfoPrintingApplets.printTextAndExit("2", invocation: &invocation)
+    case .nproc: InfoPrintingApplets.runNproc(&invocation)
     case .paste: PasteFilter.start(&invocation)
     case .printenv: InfoPrintingApplets.runPrintenv(&invocation)
     case .printf: PrintfApplet.start(&invocation)
     case .readlink, .realpath: PathApplets.runRealpath(&invocation)
-    case .rev: .filter(RevApplet(), invocation.arguments)
+    case .rev: .filter(RevApplet(), invocation.operands)
     case .rm: FileApplets.runRm(&invocation)
     case .rmdir: FileApplets.runRmdir(&invocation)
     case .sed: SedFilter.start(&invocation)
     case .seq: SeqApplet.start(&invocation)
-    case .sha256sum: .filter(SHA256SumFilter(), invocation.arguments)
+    case .sha256sum: .filter(SHA256SumFilter(), invocation.operands)
     case .sleep: Applet.runSleep(&invocation)
     case .sort: SortFilter.start(&invocation)
     case .stat: FileApplets.runStat(&invocation)
-    case .tac: .filter(TacApplet(), invocation.arguments)
+    case .tac: .filter(TacApplet(), invocation.operands)
     case .tail: TailFilter.start(&invocation)
     case .tee: TeeFilter.start(&invocation)
     case .touch: FileApplets.runTouch(&invocation)
     case .tr: TrApplet.start(&invocation)
+    case .tty where invocation.options.hasOption("s"): .done(invocation.terminals.contains(0) ? 0 : 1)
     case .tty:
       invocation.terminals.contains(0)
         ? InfoPrintingApplets.printTextAndExit("/dev/pts/0", invocation: &invocation)
         : InfoPrintingApplets.printTextAndExit("not a tty", invocation: &invocation, status: 1)
-    case .uname: InfoPrintingApplets.runUname(&invocation)
+    case .arch, .uname: InfoPrintingApplets.runUname(&invocation)
     case .uniq: UniqFilter.start(&invocation)
     case .usleep: Applet.runUsleep(&invocation)
     case .wc: WordCountFilter.start(&invocation)

@@ -39,15 +39,9 @@ struct Base64Filter: StreamFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = Base64Filter()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
-      switch option {
-      case "d", "D", "--decode": filter.decodes = true
-      case "w": filter.width = reader.takeOptionValue().flatMap { Int($0) } ?? 76
-      default: return invocation.failWithError("invalid option -- '\(option)'")
-      }
-    }
-    return .filter(filter, reader.operands)
+    filter.decodes = invocation.options.hasOption("d")
+    filter.width = invocation.options.number("w") ?? filter.width
+    return .filter(filter, invocation.operands)
   }
 
   var needsNoMoreInput: Bool { hasFailed }

@@ -1,11 +1,10 @@
 import SimBase
 
-/// The `column` applet: `-t` aligns fields in columns; without `-t`, lines pass through unchanged.
+/// The `column` applet: `-t` aligns fields in columns.
 ///
 /// Source: util-linux `column(1)`.
 struct ColumnApplet: LineFilter {
   var pendingInput = ByteQueue()
-  private var isTable = false
   /// The field separator characters; nil means any run of blanks.
   private var separators: [UInt8]?
   private var gap: [UInt8] = [32, 32]
@@ -16,22 +15,15 @@ struct ColumnApplet: LineFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = ColumnApplet()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
-      switch option {
-      case "t", "--table": filter.isTable = true
-      case "s": filter.separators = Array((reader.takeOptionValue() ?? "").utf8)
-      case "o": filter.gap = Array((reader.takeOptionValue() ?? "").utf8)
-      default: return invocation.failWithError("invalid option -- '\(option)'")
-      }
-    }
-    return .filter(filter, reader.operands)
+    guard invocation.options.hasOption("t") else { return invocation.failWithError("only tables are modelled; add -t") }
+    filter.separators = invocation.options["s"].map { Array($0.utf8) }
+    if let gap = invocation.options["o"] { filter.gap = Array(gap.utf8) }
+    return .filter(filter, invocation.operands)
   }
 
   var bufferedByteCount: Int { pendingInput.count + heldInRows }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
-    guard isTable else { return output.print(line) }
     if line.isEmpty { return }
     let fields =
       separators.map { separators in line.split(omittingEmptySubsequences: false) { separators.contains($0) } }

@@ -13,26 +13,21 @@ struct CutFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = CutFilter()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "c", "b", "f":
         filter.unit = option == "f" ? .fields : .bytes
-        guard let ranges = CutFilter.parseRanges(reader.takeOptionValue() ?? "") else {
+        guard let ranges = CutFilter.parseRanges(value) else {
           return invocation.failWithError("invalid range")
         }
         filter.ranges = ranges
-      case "d": filter.delimiter = reader.takeOptionValue()?.utf8.first ?? 0
+      case "d": filter.delimiter = value.utf8.first ?? 0
       case "s": filter.onlyDelimited = true
-      default:
-        guard option.hasPrefix("--output-delimiter=") else {
-          return invocation.failWithError("invalid option -- '\(option)'")
-        }
-        filter.outputDelimiter = Array(option.dropFirst("--output-delimiter=".count).utf8)
+      default: filter.outputDelimiter = Array(value.utf8)
       }
     }
     if filter.ranges.isEmpty { return invocation.failWithError("expected a list of bytes, characters, or fields") }
-    return .filter(filter, reader.operands)
+    return .filter(filter, invocation.operands)
   }
 
   private static func parseRanges(_ text: String) -> [ClosedRange<Int>]? {

@@ -50,14 +50,23 @@ struct DDApplet: StreamFilter {
       case "seek":
         size = Applet.parseByteCount(value)
         seeks = size ?? 0
-      case "conv": if value.split(separator: ",").contains("notrunc") { truncates = false }
+      case "conv", "iflag", "oflag":
+        let flags = value.split(separator: ",")
+        // Apart from `notrunc`, these concern caches, short reads and read errors, which a lab does not have.
+        let supported: [Substring] = [
+          "notrunc", "noerror", "fsync", "fdatasync", "direct", "dsync", "fullblock", "nocache",
+        ]
+        if let flag = flags.first(where: { !supported.contains($0) && !($0 == "sync" && name != "conv") }) {
+          return invocation.failWithError("\(name)=\(flag) is not modelled; leave it out")
+        }
+        if flags.contains("notrunc") { truncates = false }
       case "status":
         switch value {
         case "none": filter.report = .none
         case "noxfer": filter.report = .records
-        default: filter.report = .all
+        case "progress": filter.report = .all
+        default: return invocation.failWithError("invalid status level '\(value)'")
         }
-      case "iflag", "oflag": break
       default: return invocation.failWithError("unrecognized operand '\(word)'")
       }
       guard let size, size >= 0 else { return invocation.failWithError("invalid number '\(value)'") }

@@ -1,53 +1,49 @@
 import SimBase
 
-/// Applets that work on files and directories: `mkdir`, `rm`, `cp`, `mv`, `chmod` and others.
+/// Applets that work on files and directories: `mkdir`, `rm`, `chmod` and others.
 enum FileApplets {
   static func runMkdir(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var parents = false
-    var mode: UInt16 = 0o755
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
-      switch option {
-      case "p": parents = true
-      case "m": mode = reader.takeOptionValue().flatMap { UInt16($0, radix: 8) } ?? mode
-      case "v": break
-      default: return invocation.failWithError("unrecognized option: \(option)")
+    let parents = invocation.options.hasOption("p")
+    var mode: UInt16 = 0o777 & ~invocation.files.creationMask
+    if let text = invocation.options["m"] {
+      guard let bits = permissionBitsAfterChmod(currentBits: 0o777, modeText: text) else {
+        return invocation.failWithError("invalid mode '\(text)'")
       }
+      mode = bits
     }
-    if reader.operands.isEmpty { return invocation.failWithError("missing operand") }
-    return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
-      try invocation.files.makeDirectory(
-        invocation.absolutePath(of: word), createsParents: parents, mode: mode, at: invocation.now)
+    if invocation.operands.isEmpty { return invocation.failWithError("missing operand") }
+    return forEachOperand(invocation.operands, invocation: &invocation) { invocation, word throws(FileError) in
+      let path = invocation.absolutePath(of: word)
+      let isReported = invocation.options.hasOption("v") && !invocation.files.exists(path)
+      try invocation.files.makeDirectory(path, createsParents: parents, mode: mode, at: invocation.now)
+      if isReported { invocation.sink.print("created directory: '\(word)'") }
     } errorMessage: {
       "can't create directory '\($0)'"
     }
   }
 
   static func runRm(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var isRecursive = false
-    var isForced = false
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
-      switch option {
-      case "r", "R": isRecursive = true
-      case "f": isForced = true
-      case "i", "v": break
-      default: return invocation.failWithError("unrecognized option: \(option)")
-      }
-    }
-    if reader.operands.isEmpty { return isForced ? .done(0) : invocation.failWithError("missing operand") }
-    return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
+    let isRecursive = invocation.options.hasOption("r")
+    let isForced = invocation.options.hasOption("f")
+    if invocation.operands.isEmpty { return isForced ? .done(0) : invocation.failWithError("missing operand") }
+    return forEachOperand(invocation.operands, invocation: &invocation) { invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       if isForced && invocation.files.entryWithoutFollowingLink(path) == nil { return }
       if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == true && !isRecursive { throw .isDirectory }
       try invocation.files.remove(path, recursive: isRecursive)
+      if invocation.options.hasOption("v") { invocation.sink.print("removed '\(word)'") }
     } errorMessage: {
       "can't remove '\($0)'"
     }
   }
 
   static func runRmdir(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    forEachOperand(invocation.arguments.filter { $0 != "-p" }, invocation: &invocation) {
+    var paths: [String] = []
+    for word in invocation.operands {
+      let parents = word.indices.dropFirst().dropLast().filter { word[$0] == "/" }.map { String(word[..<$0]) }
+      paths += [word] + (invocation.options.hasOption("p") ? parents.reversed() : [])
+    }
+    return forEachOperand(paths, invocation: &invocation) {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == false { throw .notDirectory }
@@ -58,80 +54,14 @@ enum FileApplets {
   }
 
   static func runTouch(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var creates = true
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() { if option == "c" { creates = false } }
-    return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
+    let creates = !invocation.options.hasOption("c")
+    // Files have no access time, so `-a` alone only creates them.
+    let updates = !invocation.options.hasOption("a") || invocation.options.hasOption("m")
+    return forEachOperand(invocation.operands, invocation: &invocation) { invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
-      if creates || invocation.files.exists(path) { try invocation.files.touch(path, at: invocation.now) }
+      if invocation.files.exists(path) ? updates : creates { try invocation.files.touch(path, at: invocation.now) }
     } errorMessage: {
       $0
-    }
-  }
-
-  static func runCp(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var isRecursive = false
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() { if ["r", "R", "a"].contains(option) { isRecursive = true } }
-    return forEachSourceAndTarget(reader.operands, invocation: &invocation) {
-      invocation, source, target throws(FileError) in
-      try copyEntry(source, to: target, isRecursive: isRecursive, invocation: &invocation)
-    } errorMessage: { source, target, isReadable in
-      isReadable ? "can't create '\(target)'" : "can't stat '\(source)'"
-    }
-  }
-
-  private static func copyEntry(
-    _ source: String, to target: String, isRecursive: Bool, invocation: inout Applet.Invocation
-  ) throws(FileError) {
-    guard let entry = invocation.files.entry(source) else { throw .notFound }
-    guard entry.isDirectory else {
-      return try invocation.files.write(
-        target, contents: try invocation.files.read(source), mode: entry.mode, at: invocation.now)
-    }
-    if !isRecursive { throw .isDirectory }
-    if target.hasPrefix(source + "/") { throw .invalid }
-    if !invocation.files.isDirectory(target) {
-      try invocation.files.makeDirectory(target, mode: entry.mode, at: invocation.now)
-    }
-    for name in try invocation.files.listDirectory(source) {
-      try copyEntry(source + "/" + name, to: target + "/" + name, isRecursive: true, invocation: &invocation)
-    }
-  }
-
-  static func runMv(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while reader.nextOption() != nil {}
-    return forEachSourceAndTarget(reader.operands, invocation: &invocation) {
-      invocation, source, target throws(FileError) in
-      try invocation.files.move(source, to: target)
-    } errorMessage: { source, _, _ in
-      "can't rename '\(source)'"
-    }
-  }
-
-  static func runLn(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var isSymbolic = false
-    var isForced = false
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
-      if option == "s" { isSymbolic = true }
-      if option == "f" { isForced = true }
-    }
-    guard let source = reader.operands.first else { return invocation.failWithError("missing operand") }
-    let operands = reader.operands.count > 1 ? reader.operands : [source, "."]
-    return forEachSourceAndTarget(operands, invocation: &invocation, keepsSourceUnresolved: true) {
-      invocation, source, target throws(FileError) in
-      if isForced { try? invocation.files.remove(target) }
-      if isSymbolic {
-        try invocation.files.createSymlink(target, to: source, at: invocation.now)
-      } else {
-        if invocation.files.exists(target) { throw .exists }
-        try invocation.files.write(
-          target, contents: try invocation.files.read(invocation.absolutePath(of: source)), at: invocation.now)
-      }
-    } errorMessage: { source, target, isReadable in
-      isSymbolic || isReadable ? target : source
     }
   }
 
@@ -147,7 +77,9 @@ enum FileApplets {
       let path = invocation.absolutePath(of: word)
       guard let entry = invocation.files.entry(path) else { throw .notFound }
       try invocation.files.setMode(
-        of: path, to: permissionBitsAfterChmod(currentBits: entry.mode, modeText: mode) ?? entry.mode)
+        of: path,
+        to: permissionBitsAfterChmod(currentBits: entry.mode, modeText: mode, isDirectory: entry.isDirectory)
+          ?? entry.mode)
     } errorMessage: {
       $0
     }
@@ -198,7 +130,9 @@ enum FileApplets {
   }
 
   /// Applies a `chmod` mode such as `644`, `+x` or `u+rw,go-w` to permission bits. Returns nil for an invalid mode.
-  fileprivate static func permissionBitsAfterChmod(currentBits mode: UInt16, modeText text: String) -> UInt16? {
+  fileprivate static func permissionBitsAfterChmod(
+    currentBits mode: UInt16, modeText text: String, isDirectory: Bool = true
+  ) -> UInt16? {
     if let number = UInt16(text, radix: 8) { return number }
     var result = mode
     for clause in text.split(separator: ",") {
@@ -208,7 +142,8 @@ enum FileApplets {
         switch letter {
         case "r": bits |= 4
         case "w": bits |= 2
-        case "x", "X": bits |= 1
+        case "x": bits |= 1
+        case "X": if isDirectory || mode & 0o111 != 0 { bits |= 1 }
         case "s", "t": break
         default: return nil
         }
@@ -217,17 +152,22 @@ enum FileApplets {
       for letter in who {
         guard let shift: UInt16 = ["u": 6, "g": 3, "o": 0][letter] else { return nil }
         if clause[sign] == "=" { result &= ~(7 << shift) }
-        result = clause[sign] == "-" ? result & ~(bits << shift) : result | bits << shift
+        // The set-user-ID, set-group-ID and sticky bits belong to the user, the group and the others.
+        let special: UInt16 = clause.contains(letter == "o" ? "t" : "s") ? 0o1000 << (shift / 3) : 0
+        let changed = bits << shift | special
+        result = clause[sign] == "-" ? result & ~changed : result | changed
       }
     }
     return result
   }
 
   static func runMktemp(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var isDirectory = false
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() { if option == "d" { isDirectory = true } }
-    let template = reader.operands.first ?? "/tmp/tmp.XXXXXX"
+    let options = invocation.options
+    let isDirectory = options.hasOption("d")
+    var template = options.operands.first ?? "tmp.XXXXXX"
+    if options.operands.isEmpty || options.hasOption("t") || options.hasOption("p") {
+      template = (options["p"] ?? invocation.variables["TMPDIR"] ?? "/tmp") + "/" + template
+    }
     var stem = template
     while stem.hasSuffix("X") { stem.removeLast() }
     let width = template.count - stem.count
@@ -237,6 +177,7 @@ enum FileApplets {
       let path = invocation.absolutePath(
         of: stem + String(repeating: "0", count: max(0, width - digits.count)) + digits)
       if invocation.files.exists(path) { continue }
+      if options.hasOption("u") { return InfoPrintingApplets.printTextAndExit(path, invocation: &invocation) }
       do throws(FileError) {
         if isDirectory {
           try invocation.files.makeDirectory(path, mode: 0o700, at: invocation.now)
@@ -253,14 +194,12 @@ enum FileApplets {
   }
 
   static func runStat(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var format = "%n: %F, %s bytes, mode %a"
-    var follows = false
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
-      if option == "c" { format = reader.takeOptionValue() ?? format }
-      if option == "L" { follows = true }
+    let format = invocation.options["c"] ?? "%n: %F, %s bytes, mode %a"
+    let follows = invocation.options.hasOption("L")
+    for (mark, letter) in zip(format, format.dropFirst()) where mark == "%" && !"nNsaAFuUgGY".contains(letter) {
+      return invocation.failWithError("%\(letter) is not modelled; the lab supports %n %N %s %a %A %F %u %U %g %G %Y")
     }
-    return forEachOperand(reader.operands, invocation: &invocation) { invocation, word throws(FileError) in
+    return forEachOperand(invocation.operands, invocation: &invocation) { invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       guard let entry = follows ? invocation.files.entry(path) : invocation.files.entryWithoutFollowingLink(path) else {
         throw .notFound
@@ -281,7 +220,7 @@ enum FileApplets {
         ("%U", AccountFile.readPasswdFile(in: invocation.files).displayName(forID: entry.user)),
         ("%G", AccountFile.readGroupFile(in: invocation.files).displayName(forID: entry.group)),
         ("%u", String(entry.user)),
-        ("%g", String(entry.group)), ("%Y", String(seconds)), ("%N", quoted),
+        ("%g", String(entry.group)), ("%Y", String(seconds)), ("%N", quoted), ("%A", LsApplet.formatPermissions(entry)),
       ] { line = line.replacing(mark, with: text) }
       invocation.sink.print(line)
     } errorMessage: {
@@ -307,35 +246,6 @@ enum FileApplets {
     return .done(status)
   }
 
-  private typealias TransferAction = (inout Applet.Invocation, String, String) throws(FileError) -> Void
-
-  /// Runs `action` for each source and target pair of `cp`, `mv` or `ln`. If there are several sources, the target must
-  /// be a directory.
-  private static func forEachSourceAndTarget(
-    _ operands: [String], invocation: inout Applet.Invocation, keepsSourceUnresolved: Bool = false,
-    perform action: TransferAction,
-    errorMessage: (_ source: String, _ target: String, _ isSourceReadable: Bool) -> String
-  ) -> Applet.StartResult {
-    guard operands.count > 1, let last = operands.last else { return invocation.failWithError("missing operand") }
-    let target = invocation.absolutePath(of: last)
-    let goesInside = invocation.files.isDirectory(target)
-    if operands.count > 2 && !goesInside { return invocation.failWithError("\(last): Not a directory") }
-    var status = 0
-    for word in operands.dropLast() {
-      let name = word.split(separator: "/").last.map(String.init) ?? word
-      let path = goesInside ? FileTree.absolutePath(name, from: target) : target
-      do throws(FileError) {
-        try action(&invocation, keepsSourceUnresolved ? word : invocation.absolutePath(of: word), path)
-      } catch {
-        let isReadable =
-          error != .isDirectory && invocation.files.allowsAccess(.read, to: invocation.absolutePath(of: word))
-        invocation.sink.writeError(
-          "\(invocation.name): \(errorMessage(word, goesInside ? path : last, isReadable)): \(error.message)")
-        status = 1
-      }
-    }
-    return .done(status)
-  }
 }
 
 extension FileEntry {

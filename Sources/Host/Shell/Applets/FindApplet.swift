@@ -5,21 +5,29 @@ enum FindApplet {
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var arguments = invocation.arguments[...]
     var roots: [String] = []
-    while let word = arguments.first, !word.hasPrefix("-") { _ = (arguments.removeFirst(), roots.append(word)) }
-    var name: GlobPattern?
-    var path: GlobPattern?
-    var kind: String?
-    var depths = 0...Int.max
+    while let word = arguments.first, !word.hasPrefix("-"), word != "!", word != "(" {
+      roots.append(arguments.removeFirst())
+    }
+    var names: [GlobPattern] = []
+    var paths: [GlobPattern] = []
+    var kinds: [String] = []
+    var minDepth = 0
+    var maxDepth = Int.max
+    let supported = ["-name", "-path", "-type", "-mindepth", "-maxdepth"]
     while let word = arguments.popFirst() {
       if word == "-print" { continue }
+      guard supported.contains(word) else {
+        return invocation.failWithError(
+          "'\(word)' is unknown or not modelled; the lab supports \(supported.joined(separator: " "))")
+      }
       guard let value = arguments.popFirst() else { return invocation.failWithError("missing argument to '\(word)'") }
-      switch word {
-      case "-name": name = GlobPattern(value)
-      case "-path": path = GlobPattern(value)
-      case "-type": kind = value
-      case "-maxdepth": depths = depths.lowerBound...max(depths.lowerBound, Int(value) ?? 0)
-      case "-mindepth": depths = min(Int(value) ?? 0, depths.upperBound)...depths.upperBound
-      default: return invocation.failWithError("unrecognized: \(word)")
+      switch (word, Int(value)) {
+      case ("-name", _): names.append(GlobPattern(value))
+      case ("-path", _): paths.append(GlobPattern(value))
+      case ("-type", _) where value.count == 1 && "bcdflps".includes(value): kinds.append(value)
+      case ("-mindepth", let depth?) where depth >= 0: minDepth = depth
+      case ("-maxdepth", let depth?) where depth >= 0: maxDepth = depth
+      default: return invocation.failWithError("invalid argument '\(value)' to '\(word)'")
       }
     }
     var status = 0
@@ -34,12 +42,12 @@ enum FindApplet {
       }
       let base = word.split(separator: "/").last.map(String.init) ?? word
       let letter = if entry.isDirectory { "d" } else if entry.isLink { "l" } else { "f" }
-      if depths.contains(depth), name?.matches(base) ?? true, path?.matches(word) ?? true,
-        kind.map({ $0 == letter }) ?? true
+      if depth >= minDepth, names.allSatisfy({ $0.matches(base) }), paths.allSatisfy({ $0.matches(word) }),
+        kinds.allSatisfy({ $0 == letter })
       {
         invocation.sink.print(word)
       }
-      if entry.isDirectory && depth < depths.upperBound {
+      if entry.isDirectory && depth < maxDepth {
         let names = (try? invocation.files.listDirectory(absolute)) ?? []
         waiting += names.reversed().map { ((word.hasSuffix("/") ? word : word + "/") + $0, depth + 1) }
       }

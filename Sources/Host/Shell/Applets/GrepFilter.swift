@@ -13,6 +13,8 @@ struct GrepFilter: LineFilter {
   private var showsName = false
   private var wholeLine = false
   private var wholeWord = false
+  private(set) var reportsUnreadableFiles: Bool = true
+  private var hasSeveralFiles: Bool = false
   private var most: Int?
   private var before = 0
   private var after = 0
@@ -33,16 +35,15 @@ struct GrepFilter: LineFilter {
     var ignoresCase = false
     var isRecursive = false
     var names: Bool?
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "v": filter.inverts = true
       case "c": filter.counts = true
-      case "i", "y": ignoresCase = true
+      case "i": ignoresCase = true
       case "q": filter.isQuiet = true
       case "E": isExtended = true
       case "F": isFixed = true
-      case "G", "s", "a": break
+      case "s": filter.reportsUnreadableFiles = false
       case "o": filter.onlyMatches = true
       case "n": filter.numbers = true
       case "l": filter.listsNames = true
@@ -50,22 +51,22 @@ struct GrepFilter: LineFilter {
       case "H": names = true
       case "x": filter.wholeLine = true
       case "w": filter.wholeWord = true
-      case "r", "R": isRecursive = true
+      case "r": isRecursive = true
       case "e":
-        texts += (reader.takeOptionValue() ?? "").split(separator: "\n", omittingEmptySubsequences: false).map(
+        texts += value.split(separator: "\n", omittingEmptySubsequences: false).map(
           String.init)
-      case "m": filter.most = reader.takeOptionValue().flatMap { Int($0) }
-      case "A": filter.after = reader.takeOptionValue().flatMap { Int($0) } ?? 0
-      case "B": filter.before = reader.takeOptionValue().flatMap { Int($0) } ?? 0
+      case "m": filter.most = Int(value)
+      case "A": filter.after = Int(value) ?? 0
+      case "B": filter.before = Int(value) ?? 0
       case "C":
-        filter.after = reader.takeOptionValue().flatMap { Int($0) } ?? 0
+        filter.after = Int(value) ?? 0
         filter.before = filter.after
-      default:
-        if option.hasPrefix("--color") { continue }
-        return invocation.failWithError("unrecognized option: \(option)", exitStatus: 2)
+      case "color" where !["", "auto", "never"].contains(value):
+        return invocation.failWithError("--color=\(value) is not modelled; use --color=auto", exitStatus: 2)
+      default: break
       }
     }
-    var operands = reader.operands
+    var operands = invocation.operands
     if texts.isEmpty {
       if operands.isEmpty { return invocation.failWithError("missing pattern", exitStatus: 2) }
       texts = operands.removeFirst().split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
@@ -85,13 +86,15 @@ struct GrepFilter: LineFilter {
         invocation.files.listFilesRecursively(at: $0, relativeTo: invocation.directory)
       }
     }
+    filter.hasSeveralFiles = operands.count > 1
     filter.showsName = names ?? (isRecursive || operands.count > 1)
     if isRecursive && operands.isEmpty { return .done(1) }
     return .filter(filter, operands)
   }
 
   var needsNoMoreInput: Bool {
-    (isQuiet && hasMatched) || (most.map { hits >= $0 } ?? false && trailing == 0 && !counts && !listsNames)
+    (isQuiet && hasMatched)
+      || (most.map { hits >= $0 } ?? false && trailing == 0 && !counts && !listsNames && !hasSeveralFiles)
   }
 
   mutating func beginInputFile(named source: String, into output: inout AppletOutput) {

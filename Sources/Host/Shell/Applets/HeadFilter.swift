@@ -10,36 +10,37 @@ struct HeadFilter: StreamFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = HeadFilter()
-    var reader = CommandLineOptionReader(invocation.arguments)
     var isQuiet = false
     var digits = ""
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "n", "c":
         filter.countsBytes = option == "c"
-        guard let text = reader.takeOptionValue(), let count = Applet.parseByteCount(text) else {
+        guard let count = Applet.parseByteCount(value) else {
           return invocation.failWithError("invalid number")
         }
         if count < 0 {
+          if invocation.operands.count > 1 {
+            return invocation.failWithError("a negative count is modelled for one file only")
+          }
           return .filter(
             HeadAllButLastFilter(count: Int(clamping: count.magnitude), countsBytes: option == "c"),
-            reader.remainingOperands())
+            invocation.operands)
         }
         filter.count = count
       case "q": isQuiet = true
-      default:
-        guard Int(option) != nil else { return invocation.failWithError("unrecognized option: \(option)") }
-        digits += option
+      default: digits += option
       }
     }
     if let count = Int(digits) { filter.count = count }
-    filter.showsNames = !isQuiet && reader.operands.count > 1
+    filter.showsNames = !isQuiet && invocation.operands.count > 1
+    filter.hasSeveral = invocation.operands.count > 1
     filter.left = filter.count
-    return .filter(filter, reader.operands)
+    return .filter(filter, invocation.operands)
   }
 
   // With several files, each file's first lines are printed, so reading stops early only for a single source.
-  var needsNoMoreInput: Bool { left <= 0 && !showsNames && !hasSeveral }
+  var needsNoMoreInput: Bool { left <= 0 && !hasSeveral }
   private var hasSeveral = false
 
   mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
@@ -63,14 +64,6 @@ struct HeadFilter: StreamFilter {
       if bytes[end - 1] == newlineByte { left -= 1 }
       start = end
     }
-  }
-}
-
-extension CommandLineOptionReader {
-  /// Skips the remaining options and returns the operands.
-  mutating func remainingOperands() -> [String] {
-    while nextOption() != nil {}
-    return operands
   }
 }
 

@@ -33,16 +33,15 @@ enum InfoPrintingApplets {
   }
 
   static func runEnv(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
     var variables = invocation.variables
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "i": variables = ShellVariables()
-      case "u": variables.unset(reader.takeOptionValue() ?? "")
-      default: return invocation.failWithError("invalid option -- '\(option)'", exitStatus: 125)
+      case "u": variables.unset(value)
+      default: break
       }
     }
-    var operands = reader.operands[...]
+    var operands = invocation.operands[...]
     while let word = operands.first, let value = splitAssignment(word).value {
       operands.removeFirst()
       variables.set(splitAssignment(word).name, to: value)
@@ -55,9 +54,9 @@ enum InfoPrintingApplets {
 
   static func runPrintenv(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     let environment = invocation.variables.environment
-    if invocation.arguments.isEmpty { for (name, value) in environment { invocation.sink.print("\(name)=\(value)") } }
+    if invocation.operands.isEmpty { for (name, value) in environment { invocation.sink.print("\(name)=\(value)") } }
     var status = 0
-    for name in invocation.arguments {
+    for name in invocation.operands {
       if let value = environment[name] { invocation.sink.print(value) } else { status = 1 }
     }
     return .done(status)
@@ -67,13 +66,11 @@ enum InfoPrintingApplets {
     let users = AccountFile.readPasswdFile(in: invocation.files)
     let groups = AccountFile.readGroupFile(in: invocation.files)
     var user = invocation.user
-    var arguments = invocation.arguments
-    if let name = arguments.last, !name.hasPrefix("-") {
+    if let name = invocation.operands.first {
       guard let known = try? UserIdentity(name, in: invocation.files), users.findEntry(nameOrID: name) != nil else {
         return invocation.failWithError("unknown user \(name)")
       }
       user = known
-      arguments.removeLast()
     }
     let all = [user.groupID] + user.groups.filter { $0 != user.groupID }
     func formatIDWithName(_ id: Int, in file: AccountFile) -> String {
@@ -82,17 +79,18 @@ enum InfoPrintingApplets {
     func accountName(forID id: Int, in file: AccountFile) -> String {
       file.entryForID(id)?.name ?? String(id)
     }
-    switch arguments.joined().filter({ $0 != "-" }) {
+    switch invocation.options.parsedOptions.map(\.name).filter({ $0 != "r" }).joined() {
     case "u": invocation.sink.print("\(user.userID)")
     case "g": invocation.sink.print("\(user.groupID)")
     case "G": invocation.sink.print(all.map { "\($0)" }.joined(separator: " "))
     case "un", "nu": invocation.sink.print(accountName(forID: user.userID, in: users))
     case "gn", "ng": invocation.sink.print(accountName(forID: user.groupID, in: groups))
     case "Gn", "nG": invocation.sink.print(all.map { accountName(forID: $0, in: groups) }.joined(separator: " "))
-    default:
+    case "":
       invocation.sink.print(
         "uid=\(formatIDWithName(user.userID, in: users)) gid=\(formatIDWithName(user.groupID, in: groups)) "
           + "groups=\(all.map { formatIDWithName($0, in: groups) }.joined(separator: ","))")
+    default: return invocation.failWithError("choose one of -u, -g and -G")
     }
     return .done(0)
   }
@@ -104,15 +102,25 @@ enum InfoPrintingApplets {
     return printTextAndExit(name, invocation: &invocation)
   }
 
+  /// Counts the processors in `/proc/cpuinfo`. The laptop has no such file, and two processors.
+  static func runNproc(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
+    let lines = invocation.files.readText("/proc/cpuinfo")?.split(separator: "\n")
+    let count = lines?.count { $0.hasPrefix("processor") } ?? 2
+    let ignored = invocation.options.number("ignore") ?? 0
+    return printTextAndExit(String(max(1, count - ignored)), invocation: &invocation)
+  }
+
   static func runUname(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     let host = invocation.variables["HOSTNAME"] ?? invocation.files.readText("/etc/hostname")?.trimmed() ?? "localhost"
-    let fields = ["s": "Linux", "n": host, "r": "6.8.0-swarmlab", "v": "#1 SMP", "m": "x86_64", "o": "GNU/Linux"]
-    var letters: [String] = []
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() { letters.append(option) }
-    let order = ["s", "n", "r", "v", "m", "o"]
-    let chosen =
-      if letters.contains("a") { order } else if letters.isEmpty { ["s"] } else { order.filter(letters.contains) }
+    let machine = invocation.files.readText("/proc/sys/kernel/arch")?.trimmed() ?? "x86_64"
+    let fields = [
+      "s": "Linux", "n": host, "r": ProcAndSysFiles.kernelRelease, "v": "#1 SMP", "m": machine, "p": "unknown",
+      "i": "unknown", "o": "GNU/Linux",
+    ]
+    var letters = invocation.options.parsedOptions.map(\.name)
+    if letters.isEmpty { letters = [invocation.name == "arch" ? "m" : "s"] }
+    if letters.contains("a") { letters = ["s", "n", "r", "v", "m", "o"] }
+    let chosen = ["s", "n", "r", "v", "m", "p", "i", "o"].filter(letters.contains)
     invocation.sink.print(chosen.compactMap { fields[$0] }.joined(separator: " "))
     return .done(0)
   }
@@ -121,31 +129,33 @@ enum InfoPrintingApplets {
 /// The `basename`, `dirname`, `readlink` and `realpath` applets.
 enum PathApplets {
   static func runBasename(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    guard let path = invocation.arguments.first else { return invocation.failWithError("missing operand") }
+    guard let path = invocation.operands.first else { return invocation.failWithError("missing operand") }
     var name = path.split(separator: "/").last.map(String.init) ?? (path.hasPrefix("/") ? "/" : "")
-    if invocation.arguments.count > 1, name != invocation.arguments[1], name.hasSuffix(invocation.arguments[1]) {
-      name.removeLast(invocation.arguments[1].count)
+    if invocation.operands.count > 1, name != invocation.operands[1], name.hasSuffix(invocation.operands[1]) {
+      name.removeLast(invocation.operands[1].count)
     }
     invocation.sink.print(name)
     return .done(0)
   }
 
   static func runDirname(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    guard let path = invocation.arguments.first else { return invocation.failWithError("missing operand") }
-    var parts = path.split(separator: "/").map(String.init)
-    _ = parts.popLast()
-    let isRooted = path.hasPrefix("/")
-    let joined = parts.joined(separator: "/")
-    let directory = if isRooted { "/" + joined } else if parts.isEmpty { "." } else { joined }
-    invocation.sink.print(directory)
+    if invocation.operands.isEmpty { return invocation.failWithError("missing operand") }
+    for path in invocation.operands {
+      var parts = path.split(separator: "/").map(String.init)
+      _ = parts.popLast()
+      let isRooted = path.hasPrefix("/")
+      let joined = parts.joined(separator: "/")
+      let directory = if isRooted { "/" + joined } else if parts.isEmpty { "." } else { joined }
+      invocation.sink.print(directory)
+    }
     return .done(0)
   }
 
   static func runRealpath(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var status = 0
-    for word in invocation.arguments where !word.hasPrefix("-") {
+    for word in invocation.operands {
       let path = invocation.absolutePath(of: word)
-      if invocation.name == "readlink", !invocation.arguments.contains("-f") {
+      if invocation.name == "readlink", !invocation.options.hasOption("f") {
         guard case .link(let target)? = invocation.files.entryWithoutFollowingLink(path)?.content else {
           status = 1
           continue
@@ -158,6 +168,7 @@ enum PathApplets {
         status = 1
       }
     }
+    if invocation.options.hasOption("n") { _ = invocation.sink.out.popLast() }
     return .done(status)
   }
 }

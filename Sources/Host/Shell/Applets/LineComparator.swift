@@ -27,7 +27,6 @@ struct LineComparator: Sendable {
       case "r": isReversed = true
       case "f": ignoresCase = true
       case "b": skipsBlanks = true
-      case "d", "i": break
       default: return false
       }
       isSet = true

@@ -18,8 +18,7 @@ enum LsApplet {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var options = Options()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "l", "g", "o": options.isLong = true
       case "n":
@@ -36,12 +35,12 @@ enum LsApplet {
       case "d": options.listsDirectories = false
       case "p", "F": options.marks = true
       case "h": options.isHuman = true
-      case "1", "i", "s", "c", "C", "x": break
-      default:
-        if !option.hasPrefix("--color") { return invocation.failWithError("unrecognized option: \(option)") }
+      case "color" where !["", "auto", "never"].contains(value):
+        return invocation.failWithError("--color=\(value) is not modelled; use --color=auto", exitStatus: 2)
+      default: break
       }
     }
-    let operands = reader.operands.isEmpty ? ["."] : reader.operands.sorted()
+    let operands = invocation.operands.isEmpty ? ["."] : invocation.operands.sorted()
     var status = 0
     var files: [String] = []
     var directories: [String] = []
@@ -117,7 +116,15 @@ enum LsApplet {
     let sizes = sorted.map { options.isHuman ? humanReadableSize($0.1.size) : String($0.1.size) }
     let width = max(9, sizes.map(\.count).max() ?? 0)
     for (index, (name, entry)) in sorted.enumerated() {
-      let shown = name + (options.marks && entry.isDirectory ? "/" : "")
+      var shown = name + (options.marks && entry.isDirectory ? "/" : "")
+      if invocation.options.hasOption("F"), !entry.isDirectory, entry.mode & 0o111 != 0,
+        !(entry.isLink && options.isLong)
+      {
+        shown += entry.isLink ? "@" : "*"
+      }
+      if invocation.options.hasOption("s") {
+        invocation.sink.out += (rightAlignedNumber(diskUsageInKilobytes(of: entry), width: 6) + " ").utf8
+      }
       guard options.isLong else {
         invocation.sink.print(shown)
         continue
@@ -126,10 +133,10 @@ enum LsApplet {
       if case .link(let path) = entry.content { target = " -> " + path }
       let size = String(repeating: " ", count: max(0, width - sizes[index].count)) + sizes[index]
       let links = entry.isDirectory ? 2 : 1
-      let owners = [
-        (entry.user, AccountFile.readPasswdFile(in: invocation.files)),
-        (entry.group, .readGroupFile(in: invocation.files)),
-      ].map {
+      var accounts: [(UInt32, AccountFile)] = []
+      if !invocation.options.hasOption("g") { accounts.append((entry.user, .readPasswdFile(in: invocation.files))) }
+      if !invocation.options.hasOption("o") { accounts.append((entry.group, .readGroupFile(in: invocation.files))) }
+      let owners = accounts.map {
         number, file in
         (options.showsNumbers ? String(number) : file.displayName(forID: number)).padded(to: 8)
       }.joined(separator: " ")
@@ -147,7 +154,7 @@ enum LsApplet {
     return moment.formatted(age > 15_552_000 ? "%b %e  %Y" : "%b %e %H:%M")
   }
 
-  private static func formatPermissions(_ entry: FileEntry) -> String {
+  static func formatPermissions(_ entry: FileEntry) -> String {
     var text = if entry.isDirectory { "d" } else if entry.isLink { "l" } else { "-" }
     for shift in [6, 3, 0] as [UInt16] {
       let bits = entry.mode >> shift & 7

@@ -13,16 +13,15 @@ struct PasteFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = PasteFilter()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "s": filter.isSerial = true
       case "d":
-        filter.delimiters = BackslashEscapeDecoder.unescape(Array((reader.takeOptionValue() ?? "\t").utf8)).bytes
-      default: return invocation.failWithError("invalid option -- '\(option)'")
+        filter.delimiters = BackslashEscapeDecoder.unescape(Array(value.utf8)).bytes
+      default: break
       }
     }
-    let sources = reader.operands
+    let sources = invocation.operands
     if sources.count > 1 && sources.allSatisfy({ $0 == "-" }) {
       filter.standardInputColumnCount = sources.count
       return .filter(filter, ["-"])

@@ -63,12 +63,16 @@ extension ShellProcess {
       user: configuration.user,
       files: FileTree.none, terminals: configuration.hasTerminal ? terminalDescriptors(of: task) : [])
     call.isInBusyboxContainer = configuration.hasBusybox && !configuration.isMachine
+    if applet == .seq, case .file? = task.descriptors[1].flatMap({ openFiles.open[$0]?.kind }) {
+      call.writesToFile = true
+    }
     swap(&call.files, &context.files)
     let start = applet.start(&call)
     swap(&call.files, &context.files)
     let isWritten = tryFlushAppletOutput(call.sink, appletName: arguments[0], task: &task, context: &context)
     if case .ended? = task.wait { return true }
     switch start {
+    case .filter where !isWritten: recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     case .done(let status):
       recordCommandExitStatus(&task, exitStatus: isWritten ? status : max(status, 1), context: &context)
     case .filter(let filter, let sources):
@@ -131,7 +135,7 @@ extension ShellProcess {
     } else if let file = feedFilterOrReturnFileIDToAwait(&run, task: task, context: &context, into: &sink) {
       wait = .readable(file)
     }
-    let commands = run.filter.takeXargsCommandsToRun(isLast: status != nil)
+    let commands = run.filter.takeXargsCommandsToRun(isLast: status != nil, into: &sink)
     let name = run.name
     if status == nil && commands.isEmpty {
       task.filter = run
@@ -207,7 +211,9 @@ extension ShellProcess {
     } catch {
       let opens = filter.name == "cat" || filter.name == "tail"
       let what = opens ? "can't open '\(source)'" : source
-      output.writeError("\(filter.name): \(error == .isDirectory && opens ? "read error" : what): \(error.message)")
+      if filter.filter.reportsUnreadableFiles {
+        output.writeError("\(filter.name): \(error == .isDirectory && opens ? "read error" : what): \(error.message)")
+      }
       filter.status = ["grep", "jq", "sort"].contains(filter.name) ? 2 : 1
       filter.next += 1
     }
@@ -231,28 +237,36 @@ extension ShellProcess {
     }
   }
 
-  /// Writes an applet's collected output. Reports an error and returns false if the disk is full.
+  /// Writes an applet's collected output. Reports an error and returns false if a file cannot be written.
   private mutating func tryFlushAppletOutput(
     _ output: AppletOutput, appletName name: String, task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Bool {
     context.work += output.work
     var isWritten = true
+    var fileError: String?
     for addition in output.fileWrites {
       context.work += ShellCPUBudget.copyCost(byteCount: addition.bytes.count)
       do throws(FileError) {
-        if addition.truncates {
+        if addition.replacesFile {
+          try context.files.replaceFile(addition.path, contents: addition.bytes, at: context.now)
+        } else if addition.truncates {
           try context.files.write(addition.path, contents: addition.bytes, at: context.now)
         } else {
           try context.files.append(addition.path, contents: addition.bytes, at: context.now)
         }
       } catch {
-        if error == .noSpace { isWritten = false }
+        if error == .noSpace {
+          isWritten = false
+        } else if !addition.path.hasPrefix("/dev/") {
+          fileError = "\(name): \(addition.path): \(error.message)\n"
+        }
       }
     }
     write(output.err, to: 2, task: &task, context: &context)
     if !write(output.out, to: 1, task: &task, context: &context) { isWritten = false }
     if !isWritten { reportDiskFull(commandName: name, task: &task, context: &context) }
-    return isWritten
+    if let fileError { write(Array(fileError.utf8), to: 2, task: &task, context: &context) }
+    return isWritten && fileError == nil
   }
 
   /// Runs the commands of `xargs` in order, then resumes reading its input. Any failure makes the exit status 123.

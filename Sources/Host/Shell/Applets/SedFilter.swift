@@ -101,24 +101,22 @@ struct SedFilter: LineFilter {
     var isQuiet = false
     var isExtended = false
     var isInPlace = false
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "n": isQuiet = true
-      case "E", "r": isExtended = true
-      case "e": scripts.append(reader.takeOptionValue() ?? "")
+      case "E": isExtended = true
+      case "e": scripts.append(value)
       case "f":
-        let path = reader.takeOptionValue() ?? ""
+        let path = value
         guard let text = invocation.files.readText(invocation.absolutePath(of: path)) else {
           return invocation.failWithError("\(path): No such file or directory")
         }
         scripts.append(text)
-      case "i", "--in-place": isInPlace = true
-      case "s", "u", "z": break
-      default: return invocation.failWithError("unrecognized option: \(option)")
+      case "i": isInPlace = true
+      default: break
       }
     }
-    var operands = reader.operands
+    var operands = invocation.operands
     if scripts.isEmpty {
       if operands.isEmpty { return invocation.failWithError("no script given") }
       scripts.append(operands.removeFirst())
@@ -127,6 +125,12 @@ struct SedFilter: LineFilter {
       var script = SedParser(scripts.joined(separator: "\n"), isExtended: isExtended, directory: invocation.directory)
       if isInPlace && operands.isEmpty { return invocation.failWithError("no input files") }
       let commands = try script.parseCommands()
+      if let suffix = invocation.options["i"], !suffix.isEmpty {
+        for path in operands.map(invocation.absolutePath) {
+          guard let bytes = try? invocation.files.read(path) else { continue }
+          invocation.sink.fileWrites.append(PendingFileWrite(path: path + suffix, bytes: bytes, truncates: true))
+        }
+      }
       let sed = SedFilter(commands: commands, isQuiet: isQuiet, isInPlace: isInPlace, directory: invocation.directory)
       return .filter(sed, operands)
     } catch {
@@ -189,7 +193,7 @@ struct SedFilter: LineFilter {
     }
     currentLineState = nil
     lookaheadLine = nil
-    output.fileWrites.append(PendingFileWrite(path: file, bytes: edited, truncates: true))
+    output.fileWrites.append(PendingFileWrite(path: file, bytes: edited, truncates: true, replacesFile: true))
     edited = []
   }
 

@@ -16,12 +16,16 @@ struct SeqApplet: StreamFilter {
     var isPadded = false
     while let first = arguments.first, first.hasPrefix("-"), Int(first) == nil {
       arguments.removeFirst()
-      if first == "-w" { isPadded = true }
-      if first.hasPrefix("-s") {
+      if first == "--" { break }
+      if first == "-w" {
+        isPadded = true
+      } else if first.hasPrefix("-s") {
         separator =
           if first.count > 2 { String(first.dropFirst(2)) } else if arguments.isEmpty { "" } else {
             arguments.removeFirst()
           }
+      } else {
+        return invocation.failWithError("the option \(first) is unknown or not modelled; the lab supports -w -s")
       }
     }
     let numbers = arguments.compactMap { Int($0) }
@@ -37,7 +41,17 @@ struct SeqApplet: StreamFilter {
       from: first, to: numbers[numbers.count - 1], by: step, separator: Array(separator.utf8), isPadded: isPadded)
     // Most sequences are short enough to finish immediately.
     if let status = sequence.finishAndReturnExitStatus(into: &invocation.sink) { return .done(status) }
+    if invocation.writesToFile, let space = invocation.files.freeSpace, sequence.minimumByteCount > Double(space) {
+      return invocation.failWithError("write error: \(FileError.noSpace.message)")
+    }
     return .filter(sequence, [])
+  }
+
+  /// A lower bound for the size of the remaining output. Most of n different numbers have nearly as many digits as n.
+  private var minimumByteCount: Double {
+    let count = (Double(last) - Double(next ?? last)) / Double(step)
+    let digits = String(Int(min(count, 1e18))).count
+    return count * Double(max(1, digits - 2) + separator.count)
   }
 
   private init(from first: Int, to last: Int, by step: Int, separator: [UInt8], isPadded: Bool) {

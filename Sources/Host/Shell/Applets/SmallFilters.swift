@@ -3,13 +3,12 @@ import SimBase
 /// The `tee` applet.
 struct TeeFilter: StreamFilter {
   private var paths: [String] = []
+  private var status: Int = 0
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = TeeFilter()
-    var appends = false
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() { if option == "a" { appends = true } }
-    for word in reader.operands {
+    let appends = invocation.options.hasOption("a")
+    for word in invocation.operands {
       let path = invocation.absolutePath(of: word)
       do throws(FileError) {
         if !appends || !invocation.files.exists(path) {
@@ -18,6 +17,7 @@ struct TeeFilter: StreamFilter {
         filter.paths.append(path)
       } catch {
         invocation.sink.writeError("tee: \(word): \(error.message)")
+        if !path.hasPrefix("/dev/") { filter.status = 1 }
       }
     }
     return .filter(filter, [])
@@ -27,6 +27,8 @@ struct TeeFilter: StreamFilter {
     output.out += bytes
     for path in paths { output.fileWrites.append(PendingFileWrite(path: path, bytes: bytes)) }
   }
+
+  mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? { status }
 }
 
 /// The `rev` applet.
@@ -64,9 +66,12 @@ struct NlApplet: LineFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = NlApplet()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() { if option == "b" { filter.countsAll = reader.takeOptionValue() == "a" } }
-    return .filter(filter, reader.operands)
+    let style = invocation.options["b"] ?? "t"
+    guard style == "a" || style == "t" else {
+      return invocation.failWithError("-b \(style) is not modelled; use a or t")
+    }
+    filter.countsAll = style == "a"
+    return .filter(filter, invocation.operands)
   }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
@@ -83,16 +88,35 @@ struct NlApplet: LineFilter {
 struct CatFilter: LineFilter {
   var pendingInput = ByteQueue()
   private var isNumbered = false
+  private var showsEnds: Bool = false
+  private var showsTabs: Bool = false
+  private var showsControls: Bool = false
   private var number = 0
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = CatFilter()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() { if option == "n" { filter.isNumbered = true } }
-    return .filter(filter, reader.operands)
+    filter.isNumbered = invocation.options.hasOption("n")
+    filter.showsEnds = ["A", "E", "e"].contains(where: invocation.options.hasOption)
+    filter.showsTabs = ["A", "T", "t"].contains(where: invocation.options.hasOption)
+    filter.showsControls = ["A", "v", "e", "t"].contains(where: invocation.options.hasOption)
+    return .filter(filter, invocation.operands)
   }
 
-  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
+  /// Returns a byte in the notation that the options ask for, such as `^M` for a carriage return.
+  private func visibleForm(of byte: UInt8) -> [UInt8] {
+    if byte == newlineByte { return showsEnds ? [UInt8(ascii: "$"), byte] : [byte] }
+    guard byte == UInt8(ascii: "\t") ? showsTabs : showsControls else { return [byte] }
+    let ascii = byte & 0x7F
+    let prefix: [UInt8] = byte == ascii ? [] : Array("M-".utf8)
+    return prefix + (ascii < 32 || ascii == 127 ? [UInt8(ascii: "^"), ascii ^ 64] : [ascii])
+  }
+
+  mutating func processInput(_ input: [UInt8], into output: inout AppletOutput) {
+    var bytes = input
+    if showsEnds || showsTabs || showsControls {
+      bytes = input.flatMap(visibleForm)
+      output.work += input.count * ShellCPUBudget.perParsedByte
+    }
     if !isNumbered {
       output.out += bytes
       return

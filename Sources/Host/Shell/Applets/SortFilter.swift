@@ -24,8 +24,7 @@ struct SortFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = SortFilter()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "u":
         filter.isUnique = true
@@ -34,21 +33,17 @@ struct SortFilter: LineFilter {
       case "m": break
       case "c": filter.onlyChecks = true
       case "k":
-        guard let key = LineComparator.parseKey(reader.takeOptionValue() ?? "") else {
+        guard let key = LineComparator.parseKey(value) else {
           return invocation.failWithError("bad field specification", exitStatus: 2)
         }
         filter.order.keys.append(key)
       case "t":
-        let text = reader.takeOptionValue() ?? ""
-        filter.order.separator = text == "\\t" ? 9 : text.utf8.first
-      case "o": filter.target = reader.takeOptionValue().map(invocation.absolutePath)
-      default:
-        if !filter.order.order.tryApplyOption(option) {
-          return invocation.failWithError("invalid option -- '\(option)'", exitStatus: 2)
-        }
+        filter.order.separator = value == "\\t" ? 9 : value.utf8.first
+      case "o": filter.target = invocation.absolutePath(of: value)
+      default: _ = filter.order.order.tryApplyOption(option)
       }
     }
-    return .filter(filter, reader.operands)
+    return .filter(filter, invocation.operands)
   }
 
   var bufferedByteCount: Int { pendingInput.count + unsortedLines.bufferedByteCount + heldInRuns }

@@ -28,6 +28,8 @@ struct PendingFileWrite: Sendable {
   var bytes: [UInt8]
   /// Whether the file is truncated first.
   var truncates = false
+  /// Whether the real tool renames a new file to this path. That needs access to the directory, not to the file.
+  var replacesFile: Bool = false
 }
 
 /// An applet (built-in utility) that processes a stream of input bytes incrementally.
@@ -41,6 +43,8 @@ protocol StreamFilter: Sendable {
   var hasPendingInput: Bool { get }
   /// The number of bytes that the filter holds in memory.
   var bufferedByteCount: Int { get }
+  /// Whether the shell prints an error for an input file that it cannot read.
+  var reportsUnreadableFiles: Bool { get }
   /// Returns whether the filter keeps watching its files for appended data after reading them, as `tail -f` does.
   func followsFiles(openedFileCount opened: Int) -> Bool
   /// Prints bytes appended to a followed file. `isDifferentFile` is true if the previous bytes came from another file.
@@ -56,13 +60,14 @@ protocol StreamFilter: Sendable {
   /// Prints the remaining output after all input. Returns the exit status, or nil while there is more to print.
   mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int?
   /// Removes and returns the commands that `xargs` should run now. `isLast` is true once the filter has finished.
-  mutating func takeXargsCommandsToRun(isLast: Bool) -> [[String]]
+  mutating func takeXargsCommandsToRun(isLast: Bool, into output: inout AppletOutput) -> [[String]]
 }
 
 extension StreamFilter {
   var needsNoMoreInput: Bool { false }
   var hasPendingInput: Bool { false }
   var bufferedByteCount: Int { 0 }
+  var reportsUnreadableFiles: Bool { true }
   func followsFiles(openedFileCount opened: Int) -> Bool { false }
   mutating func processAppendedBytes(
     _ appendedBytes: [UInt8], of source: String, isDifferentFile: Bool, into output: inout AppletOutput
@@ -71,7 +76,7 @@ extension StreamFilter {
   mutating func resumePendingInput(into output: inout AppletOutput) {}
   mutating func endInputFile(into output: inout AppletOutput) {}
   mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? { 0 }
-  mutating func takeXargsCommandsToRun(isLast: Bool) -> [[String]] { [] }
+  mutating func takeXargsCommandsToRun(isLast: Bool, into output: inout AppletOutput) -> [[String]] { [] }
 }
 
 /// A filter that works line by line.

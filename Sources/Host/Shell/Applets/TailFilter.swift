@@ -18,34 +18,29 @@ struct TailFilter: StreamFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = TailFilter()
-    var arguments = invocation.arguments
-    if let first = arguments.first, first.hasPrefix("+"), let count = Int(first.dropFirst()) {
-      arguments[0] = "-n+\(count)"
+    if let first = invocation.arguments.first, first.hasPrefix("+"), Int(first) != nil {
+      invocation.options.parsedOptions.append(("n", invocation.options.operands.removeFirst()))
     }
-    var reader = CommandLineOptionReader(arguments)
     var digits = ""
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "n", "c":
         filter.countsBytes = option == "c"
-        let text = reader.takeOptionValue() ?? ""
-        guard let count = Applet.parseByteCount(text) else {
-          return invocation.failWithError("invalid number '\(text)'")
+        guard let count = Applet.parseByteCount(value) else {
+          return invocation.failWithError("invalid number '\(value)'")
         }
-        filter.fromStart = text.hasPrefix("+")
+        filter.fromStart = value.hasPrefix("+")
         filter.count = Int(clamping: count.magnitude)
       case "f", "F":
         filter.follows = true
         if option == "F" { filter.retries = true }
       case "q": break
-      default:
-        guard Int(option) != nil else { return invocation.failWithError("unrecognized option: \(option)") }
-        digits += option
+      default: digits += option
       }
     }
     if let count = Int(digits) { filter.count = count }
-    filter.showsNames = reader.operands.count > 1
-    return .filter(filter, reader.operands)
+    filter.showsNames = invocation.operands.count > 1 && !invocation.options.hasOption("q")
+    return .filter(filter, invocation.operands)
   }
 
   mutating func beginInputFile(named source: String, into output: inout AppletOutput) {

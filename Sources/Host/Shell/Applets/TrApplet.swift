@@ -9,20 +9,12 @@ struct TrApplet: StreamFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = TrApplet()
-    var deletes = false
-    var squeezes = false
-    var complements = false
-    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
-    while let option = reader.nextOption() {
-      switch option {
-      case "d": deletes = true
-      case "s": squeezes = true
-      case "c", "C": complements = true
-      default: return invocation.failWithError("invalid option -- '\(option)'")
-      }
-    }
-    let sets = reader.operands
+    let deletes = invocation.options.hasOption("d")
+    let squeezes = invocation.options.hasOption("s")
+    let complements = invocation.options.hasOption("c")
+    let sets = invocation.operands
     guard let first = sets.first else { return invocation.failWithError("missing operand") }
+    if deletes, !squeezes, sets.count > 1 { return invocation.failWithError("extra operand '\(sets[1])'") }
     var from = TrApplet.expandSet(first)
     if complements {
       let listed = from

@@ -13,18 +13,17 @@ struct UniqFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = UniqFilter()
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
       case "c": filter.counts = true
       case "d": filter.onlyRepeated = true
       case "u": filter.onlyUnique = true
       case "i": filter.ignoresCase = true
-      case "f": filter.skippedFields = reader.takeOptionValue().flatMap { Int($0) } ?? 0
-      default: return invocation.failWithError("invalid option -- '\(option)'")
+      case "f": filter.skippedFields = Int(value) ?? 0
+      default: break
       }
     }
-    return .filter(filter, Array(reader.operands.prefix(1)))
+    return .filter(filter, invocation.operands)
   }
 
   var bufferedByteCount: Int { pendingInput.count + (current?.count ?? 0) }

@@ -20,22 +20,16 @@ struct WordCountFilter: StreamFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = WordCountFilter()
-    var letters: [String] = []
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
-      if !["l", "w", "c", "m", "L"].contains(option) {
-        return invocation.failWithError("invalid option -- '\(option)'")
-      }
-      letters.append(option)
-    }
+    let letters = invocation.options.parsedOptions.map(\.name)
     filter.columns = letters.isEmpty ? ["l", "w", "c"] : ["l", "w", "m", "c", "L"].filter(letters.contains)
-    return .filter(filter, reader.operands)
+    return .filter(filter, invocation.operands)
   }
 
   mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
     self.source = source
     current = Counts()
     isInWord = false
+    width = 0
   }
 
   mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
@@ -44,6 +38,10 @@ struct WordCountFilter: StreamFilter {
     for byte in bytes {
       if byte == newlineByte { current.lines += 1 }
       if byte & 0xC0 != 0x80 { current.characters += 1 }
+      if byte == newlineByte { width = 0 }
+      if byte == 9 { width += 8 - width % 8 }
+      if byte >= 32, byte & 0xC0 != 0x80 { width += 1 }
+      if width > current.longest { current.longest = width }
       let isBlank = byte == 32 || (9...13).contains(byte)
       if !isBlank && !isInWord { current.wordCount += 1 }
       isInWord = !isBlank
@@ -56,6 +54,7 @@ struct WordCountFilter: StreamFilter {
     total.wordCount += current.wordCount
     total.characters += current.characters
     total.bytes += current.bytes
+    total.longest = max(total.longest, current.longest)
   }
 
   /// Prints the counts as GNU `wc` does. Each column is as wide as the largest number, or 7 characters wide if one of

@@ -18,22 +18,21 @@ struct XargsFilter: StreamFilter {
   private var quote: UInt8?
   private var isEscaped = false
   private var hasRun = false
+  private var printsCommands: Bool = false
+  private var linesPerCommand: Int?
+  /// For `-L`, the index in `arguments` at which each input line starts.
+  private var lineStarts: [Int] = [0]
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = XargsFilter()
-    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
-    while let option = reader.nextOption() {
-      switch option {
-      case "n", "L": filter.most = max(1, reader.takeOptionValue().flatMap { Int($0) } ?? 1)
-      case "I": filter.placeholder = reader.takeOptionValue() ?? "{}"
-      case "r": filter.skipsEmpty = true
-      case "0": filter.isNullSeparated = true
-      case "t", "x": break
-      case "P": _ = reader.takeOptionValue()
-      default: return invocation.failWithError("invalid option -- '\(option)'")
-      }
-    }
-    if !reader.operands.isEmpty { filter.command = reader.operands }
+    let options = invocation.options
+    filter.most = max(1, options.number("n") ?? .max)
+    filter.linesPerCommand = options.number("L").map { max(1, $0) }
+    filter.placeholder = options["I"]
+    filter.skipsEmpty = options.hasOption("r")
+    filter.isNullSeparated = options.hasOption("0")
+    filter.printsCommands = options.hasOption("t")
+    if !invocation.operands.isEmpty { filter.command = invocation.operands }
     return .filter(filter, [])
   }
 
@@ -59,12 +58,15 @@ struct XargsFilter: StreamFilter {
   }
 
   private mutating func consumeByte(_ byte: UInt8) {
-    if placeholder != nil {
+    if placeholder != nil, !isNullSeparated {
       if byte == newlineByte { finishCurrentArgument() } else { appendToArgument(byte) }
     } else if isNullSeparated {
       if byte == 0 { finishCurrentArgument() } else { appendToArgument(byte) }
     } else {
       consumeByteWithQuoting(byte)
+    }
+    if linesPerCommand != nil, byte == (isNullSeparated ? 0 : newlineByte), lineStarts.last != arguments.count {
+      lineStarts.append(arguments.count)
     }
   }
 
@@ -109,8 +111,16 @@ struct XargsFilter: StreamFilter {
     return 0
   }
 
-  mutating func takeXargsCommandsToRun(isLast: Bool) -> [[String]] {
+  mutating func takeXargsCommandsToRun(isLast: Bool, into output: inout AppletOutput) -> [[String]] {
     if !isLast && !isBatchReady { return [] }
+    let commands = takeCommands()
+    for command in commands where printsCommands { output.writeError(command.joined(separator: " ")) }
+    return commands
+  }
+
+  private mutating func takeCommands() -> [[String]] {
+    let lines = lineStarts.filter { $0 < arguments.count }
+    lineStarts = [0]
     let batch = arguments
     arguments = []
     size = 0
@@ -119,6 +129,10 @@ struct XargsFilter: StreamFilter {
       return batch.map { line in command.map { $0.replacing(placeholder, with: line) } }
     }
     if batch.isEmpty { return skipsEmpty || hasRun ? [] : [command] }
+    if let linesPerCommand {
+      let starts = lines.indices.filter { $0.isMultiple(of: linesPerCommand) }.map { lines[$0] }
+      return zip(starts, starts.dropFirst() + [batch.count]).map { command + batch[$0..<$1] }
+    }
     let share = min(most, batch.count)
     return stride(from: 0, to: batch.count, by: share).map { start in
       command + batch[start..<min(start + share, batch.count)]

@@ -23,21 +23,20 @@ struct AwkFilter: LineFilter {
     var assignments: [String] = []
     var separator: String?
     var text: String?
-    var reader = CommandLineOptionReader(invocation.arguments, permutes: false)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
-      case "F": separator = reader.takeOptionValue()
-      case "v": assignments.append(reader.takeOptionValue() ?? "")
+      case "F": separator = value
+      case "v": assignments.append(value)
       case "f":
-        let path = reader.takeOptionValue() ?? ""
+        let path = value
         guard let file = invocation.files.readText(invocation.absolutePath(of: path)) else {
           return invocation.failWithError("can't open file \(path)")
         }
         text = (text.map { $0 + "\n" } ?? "") + file
-      default: return invocation.failWithError("unrecognized option: \(option)")
+      default: break
       }
     }
-    var operands = reader.operands
+    var operands = invocation.operands
     if text == nil {
       if operands.isEmpty {
         invocation.sink.writeError("usage: awk [-F SEP] [-v VAR=VAL] [-f FILE | PROGRAM] [FILE]...")

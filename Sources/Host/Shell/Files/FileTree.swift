@@ -14,6 +14,9 @@ public struct FileTree: Sendable, Equatable {
   public var readOnly: [String] = []
   /// The free disk space in bytes; nil if unlimited. Not archived, and ignored by `==`.
   public var freeSpace: Int?
+  /// The `umask` of the process that is using the tree.
+  var creationMask: UInt16 = FileTree.defaultCreationMask
+  static let defaultCreationMask: UInt16 = 0o022
   /// The user whose permissions apply; nil for unrestricted access. Not archived, and ignored by `==`.
   var user: UserIdentity?
   /// The virtual files in `/proc` and `/sys`, which stored entries override. Not archived, and ignored by `==`.
@@ -126,8 +129,17 @@ public struct FileTree: Sendable, Equatable {
         if let mode { entry.mode = mode }
       }
       logWrite(.content, at: real)
-    case .link, nil: try insertEntry(FileEntry(.file(bytes), mode: mode ?? 0o644, modified: now), at: real)
+    case .link, nil:
+      try insertEntry(FileEntry(.file(bytes), mode: mode ?? 0o666 & ~creationMask, modified: now), at: real)
     }
+  }
+
+  /// Replaces a file's contents with the checks that apply when another file is renamed to `path`.
+  mutating func replaceFile(_ path: String, contents bytes: [UInt8], at now: Instant) throws(FileError) {
+    try checkRemovable(try resolveSymlinks(path))
+    let writer = user.take()
+    defer { user = writer }
+    try write(path, contents: bytes, at: now)
   }
 
   /// Appends bytes to the file at `path`, creating the file if needed.

@@ -1,5 +1,8 @@
 /// The virtual files under `/proc` and `/sys`, which are generated on demand and never stored.
 public struct ProcAndSysFiles: Sendable {
+  /// The kernel version of every simulated machine.
+  public static let kernelRelease: String = "6.12.0"
+
   let isWritable: Bool
   let make: @Sendable () -> FileTree
 

@@ -6,14 +6,29 @@ extension ShellProcess {
     _ builtin: ShellBuiltin, arguments commandArguments: [String], task: inout ShellTask,
     context: inout ShellExecutionContext
   ) {
-    let arguments = Array(commandArguments.dropFirst())
+    var options = ParsedToolArguments()
+    options.operands = Array(commandArguments.dropFirst())
+    if let syntax = builtin.syntax {
+      do { options = try syntax.parse(options.operands) } catch {
+        return refuseArguments("\(builtin.rawValue): \(syntax.explain(error))", task: &task, context: &context)
+      }
+    }
+    let arguments = options.operands
+    if let word = arguments.first, [.break, .continue, .return, .shift].contains(builtin), Int(word) == nil {
+      return refuseArguments("\(builtin.rawValue): Illegal number: \(word)", task: &task, context: &context)
+    }
     var status = 0
     switch builtin {
-    case .colon, .true, .alias, .unalias, .hash, .times: break
-    case .ulimit: status = runUlimitReturningExitStatus(arguments, task: &task, context: &context)
+    case .colon, .true: break
+    case .times: return refuseArguments("times: CPU time is not modelled", task: &task, context: &context)
+    case .alias: status = runAliasReturningExitStatus(arguments, task: &task, context: &context)
+    case .unalias: for name in options.hasOption("a") ? task.aliases.keys : arguments { task.aliases[name] = nil }
+    case .ulimit: status = runUlimitReturningExitStatus(options, task: &task, context: &context)
     case .false: status = 1
-    case .cd: status = runCdReturningExitStatus(arguments, task: &task, context: &context)
-    case .pwd: printLine(task.directory, task: &task, context: &context)
+    case .cd: status = runCdReturningExitStatus(options, task: &task, context: &context)
+    case .pwd:
+      let physical = options.hasOption("P") ? context.files.realPath(task.directory) : nil
+      printLine(physical ?? task.directory, task: &task, context: &context)
     case .exit:
       if let word = arguments.first, Int(word) == nil {
         writeError("exit: Illegal number: \(word)", task: task, context: &context)
@@ -32,9 +47,9 @@ extension ShellProcess {
     case .set: status = runSetReturningExitStatus(arguments, task: &task, context: &context)
     case .export, .readonly:
       status = runExportOrReadonlyReturningStatus(builtin, arguments: arguments, task: &task, context: &context)
-    case .local: declareLocal(arguments, task: &task)
-    case .unset: runUnset(arguments, task: &task)
-    case .read: return beginReadBuiltin(arguments, task: &task, context: &context)
+    case .local: declareLocal(options, task: &task)
+    case .unset: runUnset(options, task: &task)
+    case .read: return beginReadBuiltin(options, task: &task, context: &context)
     case .eval:
       task.status = 0
       task.frames.append(context.parseScriptIntoFrame(arguments.joined(separator: " ")))
@@ -42,7 +57,7 @@ extension ShellProcess {
     case .dot, .source: return runSource(arguments, task: &task, context: &context)
     case .wait: return runWait(arguments, task: &task, context: &context)
     case .trap: status = runTrapReturningExitStatus(arguments, task: &task, context: &context)
-    case .type, .which:
+    case .type, .which, .hash:
       status = printCommandPathsReturningStatus(for: builtin, names: arguments, task: &task, context: &context)
     case .command, .builtin: return runCommandBuiltin(arguments, task: &task, context: &context)
     case .kill: return runKill(commandArguments, task: &task, context: &context)
@@ -56,7 +71,9 @@ extension ShellProcess {
           status = 1
         }
       }
-    case .umask: if arguments.isEmpty { printLine("0022", task: &task, context: &context) }
+    case .umask: return runUmask(arguments.first, task: &task, context: &context)
+    case .jobs where options.hasOption("p"):
+      for job in task.running { printLine(String(job), task: &task, context: &context) }
     case .jobs:
       for (index, job) in task.running.enumerated() {
         let title = tasks[job]?.title ?? ""
@@ -68,7 +85,7 @@ extension ShellProcess {
     case .nohup, .time, .busybox:
       if arguments.isEmpty { break }
       return dispatchCommand(arguments, task: &task, context: &context)
-    case .timeout: return runTimeout(arguments, task: &task, context: &context)
+    case .timeout: return runTimeout(options, task: &task, context: &context)
     case .sh, .ash, .bash: return runShell(commandArguments, task: &task, context: &context)
     }
     recordCommandExitStatus(&task, exitStatus: status, context: &context)
@@ -78,13 +95,55 @@ extension ShellProcess {
     write(Array((line + "\n").utf8), to: 1, task: &task, context: &context)
   }
 
-  private mutating func runCdReturningExitStatus(
+  /// Ends a builtin with a message and the exit status of a usage error.
+  mutating func refuseArguments(_ message: String, task: inout ShellTask, context: inout ShellExecutionContext) {
+    writeError(message, task: task, context: &context)
+    recordCommandExitStatus(&task, exitStatus: 2, context: &context)
+  }
+
+  private mutating func runUmask(_ text: String?, task: inout ShellTask, context: inout ShellExecutionContext) {
+    if let text {
+      let allowed = FileEntry.applyChmodMode(text, to: ~task.creationMask)
+      guard let mask = UInt16(text, radix: 8) ?? allowed.map(~) else {
+        return refuseArguments("umask: illegal mode: \(text)", task: &task, context: &context)
+      }
+      task.creationMask = mask & 0o777
+      context.files.creationMask = task.creationMask
+    } else {
+      printLine(String(("000" + String(task.creationMask, radix: 8)).suffix(4)), task: &task, context: &context)
+    }
+    recordCommandExitStatus(&task, exitStatus: 0, context: &context)
+  }
+
+  private mutating func runAliasReturningExitStatus(
     _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
-    var target = arguments.first { !["-L", "-P", "--"].contains($0) } ?? task.variables["HOME"] ?? "/"
+    for word in arguments.isEmpty ? task.aliases.keys : arguments {
+      let (name, value) = splitAssignment(word)
+      if let value {
+        guard word.utf8.count <= 4_096, task.aliases.count < 256 else {
+          writeError("alias: the lab's limit is 256 aliases of 4 KiB; use a function", task: task, context: &context)
+          return 1
+        }
+        task.aliases[name] = value
+      } else if let text = task.aliases[name] {
+        printLine("\(name)=\(shellQuoted(text))", task: &task, context: &context)
+      } else {
+        writeError("alias: \(name) not found", task: task, context: &context)
+        return 1
+      }
+    }
+    return 0
+  }
+
+  private mutating func runCdReturningExitStatus(
+    _ options: ParsedToolArguments, task: inout ShellTask, context: inout ShellExecutionContext
+  ) -> Int {
+    var target = options.operands.first ?? task.variables["HOME"] ?? "/"
     let isBack = target == "-"
     if isBack { target = task.variables["OLDPWD"] ?? task.directory }
-    let path = task.absolutePath(of: target)
+    var path = task.absolutePath(of: target)
+    if options.hasOption("P") { path = context.files.realPath(path) ?? path }
     guard context.files.isDirectory(path), context.files.allowsAccess(.enter, to: path) else {
       let errorIfNotDirectory: FileError = context.files.exists(path) ? .notDirectory : .notFound
       let error: FileError = context.files.isDirectory(path) ? .denied : errorIfNotDirectory

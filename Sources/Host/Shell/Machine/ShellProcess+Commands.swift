@@ -8,6 +8,13 @@ extension ShellProcess {
   ) {
     let name = arguments[0]
     task.title = arguments.joined(separator: " ")
+    if !skippingFunctions, let text = task.aliases[name] {
+      // An alias such as `ls='ls -l'` is expanded only once.
+      let prefix = text.split(separator: " ").first == name[...] ? "command " : ""
+      let words = [prefix + text] + arguments.dropFirst().map(shellQuoted)
+      task.frames.append(context.parseScriptIntoFrame(words.joined(separator: " ")))
+      return
+    }
     if !skippingFunctions, let body = task.functions[name] {
       task.frames += [.call(positional: task.positional, locals: []), .begin(body)]
       task.positional = Array(arguments.dropFirst())
@@ -94,19 +101,23 @@ extension ShellProcess {
     var script: String?
     var takesScript = false
     var readsInput = false
+    var onlyChecksSyntax = false
     var options = ShellTask.Options()
     options.expandsBraces = arguments[0].split(separator: "/").last == "bash"
     while let word = rest.first, word.hasPrefix("-") || word.hasPrefix("+"), word.count > 1 {
       rest.removeFirst()
       if word == "--" { break }
-      if word.hasPrefix("--") { continue }
+      if ["--login", "--noprofile", "--norc", "--posix"].contains(word) { continue }
       for letter in word.dropFirst() {
+        var isKnown = true
         switch letter {
         case "c": takesScript = true
         case "s": readsInput = true
-        case "o": options.trySetOption(named: rest.popFirst() ?? "", enabled: word.hasPrefix("-"))
-        default: options.trySetOption(letter: letter, enabled: word.hasPrefix("-"))
+        case "n": onlyChecksSyntax = true
+        case "o": isKnown = options.trySetOption(named: rest.popFirst() ?? "", enabled: word.hasPrefix("-"))
+        default: isKnown = options.trySetOption(letter: letter, enabled: word.hasPrefix("-"))
         }
+        if !isKnown { return refuseArguments(ShellTask.Options.refusal(of: word), task: &task, context: &context) }
       }
     }
     var name = arguments[0]
@@ -125,6 +136,13 @@ extension ShellProcess {
         writeError("can't open '\(path)': \(error.message)", task: task, context: &context)
         return recordCommandExitStatus(&task, exitStatus: error == .notFound ? 127 : 126, context: &context)
       }
+    }
+    if onlyChecksSyntax {
+      guard let script else { return refuseArguments("-n needs a file or -c", task: &task, context: &context) }
+      guard case .script(_, _, let error?) = context.parseScriptIntoFrame(script) else {
+        return recordCommandExitStatus(&task, exitStatus: 0, context: &context)
+      }
+      return refuseArguments("syntax error: \(error.message)", task: &task, context: &context)
     }
     startNewShell(script, name: name, arguments: Array(rest), options: options, task: &task, context: &context)
   }
@@ -151,6 +169,8 @@ extension ShellProcess {
       shell.options = options
       shell.functions = SortedMap()
       shell.variables = ShellVariables(exported: shell.variables.environment)
+      shell.variables.exportsAssignments = options.exportsAssignments
+      shell.aliases = [:]
       shell.startedInCondition = false
     }
     if task.frames.count == 1, case .leave = task.frames[0] {
@@ -357,24 +377,30 @@ extension ShellProcess {
 }
 
 extension ShellTask.Options {
+  static func refusal(of option: String) -> String {
+    "the option \(option) is unknown or not modelled; the lab supports -a -e -f -u -x -o pipefail"
+  }
+
   /// Sets a shell option by its letter. Returns false for an unknown option.
-  @discardableResult
   mutating func trySetOption(letter: Character, enabled isOn: Bool) -> Bool {
     switch letter {
     case "e": exitsOnError = isOn
     case "u": failsOnUnset = isOn
     case "x": traces = isOn
     case "f": isGlobbing = !isOn
-    case "l", "i", "s", "m", "h", "b", "a", "v", "n", "C": break
+    case "a": exportsAssignments = isOn
+    // These concern profiles, job control, the command cache and ERR traps, which this shell does not have.
+    case "l", "i", "s", "m", "h", "b", "E": break
+    case "v", "n", "C": return !isOn
     default: return false
     }
     return true
   }
 
   /// Sets a shell option by its `-o` name. Returns false for an unknown option.
-  @discardableResult
   mutating func trySetOption(named name: String, enabled isOn: Bool) -> Bool {
     switch name {
+    case "allexport": exportsAssignments = isOn
     case "errexit": exitsOnError = isOn
     case "nounset": failsOnUnset = isOn
     case "xtrace": traces = isOn

@@ -46,7 +46,6 @@ extension ShellProcess {
     _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     var rest = arguments[...]
-    if rest.first == "--" { rest.removeFirst() }
     if rest.isEmpty {
       for (signal, command) in task.traps {
         printLine(
@@ -72,6 +71,16 @@ extension ShellProcess {
     var signal = 15
     if let option = rest.first, option.hasPrefix("-"), option.count > 1, option != "--" {
       rest.removeFirst()
+      if option == "-l", !rest.isEmpty {
+        for word in rest {
+          guard let number = Int(word).map({ $0 & 127 }) ?? Signal.parseSignal(word) else {
+            return refuseArguments("kill: unknown signal '\(word)'", task: &task, context: &context)
+          }
+          printLine(
+            Int(word) == nil ? String(number) : Signal.signalName(forNumber: number), task: &task, context: &context)
+        }
+        return recordCommandExitStatus(&task, exitStatus: 0, context: &context)
+      }
       if option == "-l" {
         printLine(
           Signal.all.map { "\($0.number)) SIG\($0.name)" }.joined(separator: "\n"), task: &task, context: &context)
@@ -123,7 +132,7 @@ extension ShellProcess {
     for asker: ShellBuiltin, names: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     var status = 0
-    for name in names where name != "-a" {
+    for name in names {
       let builtin = ShellBuiltin(rawValue: name)
       var path: String?
       if name.contains("/") {
@@ -137,6 +146,10 @@ extension ShellProcess {
       }
       switch asker {
       case .which: if let path { printLine(path, task: &task, context: &context) } else { status = 1 }
+      case .hash:
+        if path != nil || builtin != nil || task.functions.contains(name) { continue }
+        writeError("hash: \(name): not found", task: task, context: &context)
+        status = 1
       case .command:
         if task.functions.contains(name) || builtin != nil {
           printLine(name, task: &task, context: &context)
@@ -230,17 +243,21 @@ extension ShellProcess {
   }
 
   /// Runs `timeout`: starts the command in a child process and signals it if it is still running at the deadline.
-  mutating func runTimeout(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
-    var rest = arguments[...]
-    var signal = 15
-    while let word = rest.first, word.hasPrefix("-") {
-      rest.removeFirst()
-      if word == "-s" { signal = Signal.parseSignal(rest.popFirst() ?? "") ?? 15 }
-      if word == "-k" { rest = rest.dropFirst() }
-    }
-    guard let text = rest.popFirst(), let limit = Applet.parseSleepDuration(text), !rest.isEmpty else {
-      writeError("timeout: usage: timeout [-s SIG] SECS PROG ARGS", task: task, context: &context)
+  mutating func runTimeout(_ options: ParsedToolArguments, task: inout ShellTask, context: inout ShellExecutionContext)
+  {
+    var rest = options.operands[...]
+    guard let text = rest.popFirst(), var limit = Applet.parseSleepDuration(text), !rest.isEmpty,
+      var signal = Signal.parseSignal(options["s"] ?? "TERM"),
+      let grace = Applet.parseSleepDuration(options["k"] ?? "0")
+    else {
+      writeError("timeout: usage: timeout [-s SIG] [-k SECS] SECS PROG ARGS", task: task, context: &context)
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
+    }
+    if grace > .zero, max(limit, grace) < .hours(24 * 365) {
+      // An inner `timeout` sends the first signal, and this one kills whatever survives it.
+      rest = ["timeout", "-s", String(signal), text] + rest
+      signal = Signal.kill
+      limit += grace
     }
     guard allowForkOrAbortCommand(&task, context: &context) else { return }
     let child = spawnChildTaskReturningPID(

@@ -54,11 +54,9 @@ extension ShellProcess {
   ]
 
   mutating func runUlimitReturningExitStatus(
-    _ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
+    _ options: ParsedToolArguments, task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
-    var reader = CommandLineOptionReader(arguments)
-    var letters: [String] = []
-    while let letter = reader.nextOption() { letters.append(letter) }
+    var letters = options.parsedOptions.map(\.name)
     let isHard = letters.contains("H")
     let isSoft = letters.contains("S")
     if letters.allSatisfy({ $0 == "H" || $0 == "S" }) { letters = ["f"] }
@@ -67,10 +65,8 @@ extension ShellProcess {
       writeError(text, task: task, context: &context)
       return 1
     }
-    guard let first = meant.first else {
-      return printErrorAndReturnFailureStatus("ulimit: unrecognized option: \(letters.last ?? "")")
-    }
-    guard let word = reader.operands.first else {
+    let first = meant[0]
+    guard let word = options.operands.first else {
       for resource in meant {
         let limit = task.limits[resource.name] ?? resource.usual
         let value = isHard ? limit.hard : limit.soft

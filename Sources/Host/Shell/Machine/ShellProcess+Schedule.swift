@@ -110,7 +110,8 @@ extension ShellProcess {
     var first: Instant?
     for (_, task) in tasks {
       switch task.wait {
-      case .until(let alarm), .child(_, let alarm): if alarm != .distantFuture { first = earliest(first, alarm) }
+      case .until(let alarm), .child(_, let alarm), .readable(_, let alarm):
+        if alarm != .distantFuture { first = earliest(first, alarm) }
       default: break
       }
     }
@@ -124,7 +125,7 @@ extension ShellProcess {
     return switch tasks[existing: id].wait {
     case nil: true
     case .until(let alarm): alarm <= now
-    case .readable(let file): openFiles.isReadable(file)
+    case .readable(let file, let limit): openFiles.isReadable(file) || limit <= now
     case .writable(let file): openFiles.isWritable(file)
     case .children(let children), .waitBuiltin(let children, _): !children.contains(where: isRunning)
     case .child(let child, let limit): !isRunning(child) || limit <= now
@@ -136,6 +137,8 @@ extension ShellProcess {
   private mutating func runTimeSliceReturningFrameCount(
     _ task: inout ShellTask, context: inout ShellExecutionContext, frameLimit: Int
   ) -> Int {
+    context.files.creationMask = task.creationMask
+    defer { context.files.creationMask = FileTree.defaultCreationMask }
     var used = 0
     // A signal that a command sends reaches its target before the next command.
     while used < frameLimit, context.work < ShellCPUBudget.timeSlice, task.wait == nil, signals.isEmpty {

@@ -13,6 +13,7 @@ extension ShellProcess {
       }
       return 0
     }
+    defer { task.variables.exportsAssignments = task.options.exportsAssignments }
     var rest = arguments[...]
     while let word = rest.first, word.hasPrefix("-") || word.hasPrefix("+"), word.count > 1 {
       rest.removeFirst()
@@ -27,7 +28,7 @@ extension ShellProcess {
           ? task.options.trySetOption(named: rest.popFirst() ?? "", enabled: isOn)
           : task.options.trySetOption(letter: letter, enabled: isOn)
         if !isKnown {
-          writeError("set: illegal option \(word)", task: task, context: &context)
+          writeError("set: \(ShellTask.Options.refusal(of: word))", task: task, context: &context)
           return 2
         }
       }
@@ -73,21 +74,22 @@ extension ShellProcess {
     return 0
   }
 
-  mutating func declareLocal(_ arguments: [String], task: inout ShellTask) {
+  mutating func declareLocal(_ options: ParsedToolArguments, task: inout ShellTask) {
     let index = task.frames.lastIndex { if case .call = $0 { true } else { false } }
-    for word in arguments {
+    for word in options.operands {
       let (name, value) = splitAssignment(word)
       if let index, case .call(let positional, let locals) = task.frames[index] {
         let saved = SavedVariable(name: name, variable: task.variables.snapshotOfVariable(name))
         task.frames[index] = .call(positional: positional, locals: [saved] + locals)
       }
       if let value { task.variables.set(name, to: value) } else if index != nil { task.variables.unset(name) }
+      if options.hasOption("r") { task.variables.makeReadOnly(name) }
     }
   }
 
-  func runUnset(_ arguments: [String], task: inout ShellTask) {
-    for name in arguments where name != "-v" {
-      if arguments.first == "-f" {
+  func runUnset(_ options: ParsedToolArguments, task: inout ShellTask) {
+    for name in options.operands {
+      if options.hasOption("f") {
         task.functions[name] = nil
       } else {
         task.variables.unset(name)
@@ -97,18 +99,21 @@ extension ShellProcess {
 
   // MARK: Reading
 
-  mutating func beginReadBuiltin(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext) {
-    var read = PendingReadBuiltin(names: [])
-    var rest = arguments[...]
-    while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
-      rest.removeFirst()
-      if word.contains("r") { read.isRaw = true }
-      if word.hasSuffix("p"), let prompt = rest.popFirst() {
-        write(Array(prompt.utf8), to: 2, task: &task, context: &context)
+  mutating func beginReadBuiltin(
+    _ options: ParsedToolArguments, task: inout ShellTask, context: inout ShellExecutionContext
+  ) {
+    var read = PendingReadBuiltin(names: options.operands.isEmpty ? ["REPLY"] : options.operands)
+    read.isRaw = options.hasOption("r")
+    if let text = options["t"] {
+      guard let timeout = Applet.parseSleepDuration(text), timeout < .hours(24 * 365) else {
+        return refuseArguments("read: invalid timeout '\(text)'", task: &task, context: &context)
       }
-      if word.hasSuffix("t") || word.hasSuffix("n") { rest = rest.dropFirst() }
+      read.deadline = context.now + timeout
     }
-    read.names = rest.isEmpty ? ["REPLY"] : Array(rest)
+    if options.hasOption("s"), task.descriptors[0].map(openFiles.isStandardStream) == true {
+      writeError("read: -s is not modelled, so what you type is shown", task: task, context: &context)
+    }
+    if let prompt = options["p"] { write(Array(prompt.utf8), to: 2, task: &task, context: &context) }
     task.frames.append(.read(read))
   }
 
@@ -119,10 +124,10 @@ extension ShellProcess {
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
     switch openFiles.readLine(file, allowsPartialLine: true, files: context.files, rng: &context.rng) {
-    case .nothingYet:
+    case .nothingYet where context.now < read.deadline:
       task.frames.append(.read(read))
-      task.wait = .readable(file)
-    case .end:
+      task.wait = .readable(file, until: read.deadline)
+    case .end, .nothingYet:
       assignReadVariables(for: read, from: read.text, task: &task)
       recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     case .bytes(let line):

@@ -8,7 +8,7 @@ struct ShellTask: Sendable {
   enum WaitCondition: Sendable {
     case until(Instant)
     /// Waits until an open file has data or reaches end of file.
-    case readable(Int)
+    case readable(Int, until: Instant = .distantFuture)
     /// Waits until an open file accepts more data.
     case writable(Int)
     case children([Int])
@@ -28,6 +28,7 @@ struct ShellTask: Sendable {
     var traces = false
     var isGlobbing = true
     var failsInPipes = false
+    var exportsAssignments: Bool = false
     /// Whether brace expansion is on, as in bash but not in a POSIX shell.
     var expandsBraces = false
 
@@ -59,6 +60,9 @@ struct ShellTask: Sendable {
   var directory: String
   var descriptors = SortedMap<Int, Int>()
   var options = Options()
+  /// The permissions that new files do not get (`umask`).
+  var creationMask: UInt16 = FileTree.defaultCreationMask
+  var aliases: SortedMap<String, String> = [:]
   /// The `ulimit` values that differ from the defaults.
   var limits = SortedMap<String, ProcessResourceLimit>()
   /// The value of `$?`.
@@ -99,6 +103,8 @@ struct ShellTask: Sendable {
     task.hasOwnPositional = false
     task.descriptors = descriptors
     task.options = options
+    task.creationMask = creationMask
+    task.aliases = aliases
     task.limits = limits
     task.status = status
     task.lastBackground = lastBackground
@@ -226,6 +232,8 @@ struct SavedFileDescriptor: Sendable {
 struct PendingReadBuiltin: Sendable {
   var names: [String]
   var isRaw = false
+  /// The time at which `read -t` gives up.
+  var deadline: Instant = .distantFuture
   /// The line read so far. A trailing backslash continues it on the next line.
   var text: [UInt8] = []
 }

@@ -33,6 +33,9 @@ struct ShellVariables: Sendable {
   /// counted in the parent's total instead.
   private(set) var memoryUsage = 0
 
+  /// Whether every assigned variable is exported, as after `set -a`.
+  var exportsAssignments: Bool = false
+
   init() {}
 
   /// Creates variables from a program's initial environment; all are exported.
@@ -56,6 +59,7 @@ struct ShellVariables: Sendable {
 
   mutating func set(_ name: String, to value: String) {
     memoryUsage += table[name, default: Variable()].setValueReturningMemoryDelta(value, atSubshellDepth: generation)
+    if exportsAssignments { export(name) }
   }
   mutating func unset(_ name: String) { restore(name, to: nil) }
   mutating func export(_ name: String) { table[name, default: Variable()].isExported = true }

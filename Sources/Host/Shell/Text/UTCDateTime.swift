@@ -107,26 +107,27 @@ enum DateApplet {
     var format = "%a %b %e %H:%M:%S %Z %Y"
     var seconds = invocation.zeroSeconds + invocation.now.nanoseconds / 1_000_000_000
     var nanosecond = Int(invocation.now.nanoseconds % 1_000_000_000)
-    var reader = CommandLineOptionReader(invocation.arguments)
-    while let option = reader.nextOption() {
+    for (option, value) in invocation.options.parsedOptions {
       switch option {
-      case "u", "--utc": break
-      case "I":
-        let kind = reader.takeOptionValue() ?? ""
-        format = kind.hasPrefix("s") ? "%Y-%m-%dT%H:%M:%S+00:00" : "%Y-%m-%d"
-      case "--iso-8601", "--rfc-3339=date": format = "%Y-%m-%d"
+      case "I", "rfc-3339":
+        let times = [("date", ""), ("hours", "%H"), ("minutes", "%H:%M"), ("seconds", "%T")]
+        guard let (_, time) = times.first(where: { $0.0.hasPrefix(value) }) else {
+          return invocation.failWithError(
+            "the precision '\(value)' is not modelled; use date, hours, minutes or seconds")
+        }
+        format = time.isEmpty ? "%F" : "%F\(option == "I" ? "T" : " ")\(time)+00:00"
       case "R": format = "%a, %d %b %Y %H:%M:%S +0000"
       case "d":
-        let text = reader.takeOptionValue() ?? ""
+        let text = value
         guard text.hasPrefix("@"), let given = Int64(text.dropFirst()), given.magnitude < 1 << 50 else {
           return invocation.failWithError("invalid date '\(text)'")
         }
         seconds = given
         nanosecond = 0
-      default: return invocation.failWithError("unrecognized option: \(option)")
+      default: break
       }
     }
-    if let word = reader.operands.first {
+    if let word = invocation.operands.first {
       guard word.hasPrefix("+") else { return invocation.failWithError("invalid date '\(word)'") }
       format = String(word.dropFirst())
     }

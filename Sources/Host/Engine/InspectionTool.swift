@@ -1,0 +1,40 @@
+import SimBase
+
+/// A tool that shows a container's state, and that the engine runs itself.
+enum InspectionTool: String, CaseIterable {
+  case arp, clear, df, free, hostname, ifconfig, ip, mount, netstat, pgrep, ps, route, ss, top, uptime
+
+  var syntax: ToolSyntax {
+    switch self {
+    case .arp: ToolSyntax("a n")
+    case .clear: ToolSyntax(maxOperands: 0)
+    case .df: ToolSyntax("h|human-readable k m P|portability T|print-type a|all t|type= x|exclude-type=")
+    case .free: ToolSyntax("b|bytes k|kibi m|mebi g|gibi h|human", maxOperands: 0)
+    case .hostname: ToolSyntax("i|ip-address I|all-ip-addresses s|short f|fqdn d|domain", maxOperands: 1)
+    case .ifconfig: ToolSyntax("a")
+    case .ip: ToolSyntax("4 6 o|oneline brief|br f|family=")
+    case .mount: ToolSyntax("t|types= l")
+    case .netstat: ToolSyntax("t|tcp u|udp l|listening a|all n|numeric p|programs 4 6 W|wide r|route", maxOperands: 0)
+    case .pgrep: ToolSyntax("f|full x|exact l|list-name a|list-full c|count n|newest o|oldest", maxOperands: 1)
+    case .ps: ToolSyntax("e|A a x w f u o|format= p|pid= C= no-headers", maxOperands: 0)
+    case .route: ToolSyntax("n", maxOperands: 0)
+    case .ss: ToolSyntax("t|tcp u|udp l|listening a|all n|numeric p|processes 4|ipv4 6|ipv6 H|no-header")
+    case .top: ToolSyntax("b c n# d=", maxOperands: 0)
+    case .uptime: ToolSyntax(maxOperands: 0)
+    }
+  }
+
+  func parse(_ arguments: some Collection<String>) throws(ToolArgumentError) -> ParsedToolArguments {
+    var words = Array(arguments)
+    // ip's long options have one dash, and those of `ps aux` have none.
+    if self == .ip { words = words.map { $0.hasPrefix("-") && !$0.hasPrefix("--") ? "-" + $0 : $0 } }
+    if self == .ps, let first = words.first, first.first?.isLetter == true { words[0] = "-" + first }
+    return try syntax.parse(words)
+  }
+
+  /// Returns the line that the tool prints when it refuses a command line.
+  func refusal(_ error: ToolArgumentError) -> String {
+    if case .notModelled = error { return "\(rawValue): \(error.text)\n" }
+    return "\(rawValue): \(syntax.explain(error))\n"
+  }
+}
