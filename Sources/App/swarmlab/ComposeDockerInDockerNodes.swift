@@ -27,9 +27,9 @@ struct ComposeDockerInDockerNodes {
     others = services.map(\.key).filter { name in !engines.contains { $0.key == name } }
     nodes = try engines.map { service in
       let name = service.value["container_name"].string ?? service.key
-      return (
-        name, try Self.parseDaemonFlags(service.value["command"].array?.compactMap(\.string) ?? [], ofService: name)
-      )
+      var arguments: [String] = service.value["command"].array?.compactMap(\.string) ?? []
+      arguments += DaemonFlags.arguments(ofDindImage: service.value["image"].string ?? "")
+      return (name, try Self.parseDaemonFlags(arguments, ofService: name))
     }
   }
 

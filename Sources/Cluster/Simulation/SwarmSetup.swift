@@ -24,6 +24,8 @@ public protocol SwarmSetupClient {
 public struct SwarmSetup {
   let nodes: [(name: String, address: String)]
   let managers: Int
+  /// The node labels to set, by host name.
+  public var labels: SortedMap<String, SortedMap<String, String>> = [:]
 
   /// Describes a swarm of these nodes. There must be at least one manager.
   public init(_ nodes: [(name: String, address: String)], managers: Int) {
@@ -54,6 +56,23 @@ public struct SwarmSetup {
       try requireSuccess(answer, operation: "swarm join of \(nodes[node].name)")
     }
     try awaitReady(through: &client)
+    for (name, labels) in labels {
+      let operation: String = "node update of \(name)"
+      let answer = client.sendAndWait(toNode: 0, request: Simulation.makeRequest("GET", "/nodes/\(name)"))
+      let body: [UInt8] = try requireSuccess(answer, operation: operation).body
+      let update = Self.labelUpdate(of: (try? JSON.parse(body)) ?? .null, labels: labels)
+      let request: EngineRequest = Simulation.makeRequest("POST", update.path, update.spec)
+      try requireSuccess(client.sendAndWait(toNode: 0, request: request), operation: operation)
+    }
+  }
+
+  /// Returns the request that gives labels to a new node, which `node` describes as the Engine API does.
+  public static func labelUpdate(of node: JSON, labels: SortedMap<String, String>) -> (path: String, spec: JSON) {
+    let spec: JSON = [
+      "Role": node["Spec"]["Role"], "Availability": node["Spec"]["Availability"],
+      "Labels": .object(labels.map { JSON.Field($0.key, .string($0.value)) }),
+    ]
+    return ("/nodes/\(node["ID"].string ?? "")/update?version=\(node["Version"]["Index"].int ?? 0)", spec)
   }
 
   private func awaitReady(through client: inout some SwarmSetupClient) throws(SwarmSetupError) {

@@ -43,7 +43,7 @@ extension World {
     if hasLaptop { return }
     let network = DockerNetworkForLabMachines(of: plan.nodes)
     let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isPoweredOn($0)) }
-    let laptop = addMachine(WorldConfiguration.NodeConfiguration(name: "laptop", ip: network.gateway.description))
+    let laptop = addMachine(WorldConfiguration.NodeConfiguration(name: "laptop", ip: network.gateway.description, daemon: plan.machineDefaults))
     let now = now
     let containers = withNodeThenFlushSocketOperations(laptop) { slot in
       slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in
@@ -177,8 +177,7 @@ extension World {
       name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
     node.subnet = endpoint.flatMap { self[laptop].engine.network($0.network)?.subnet }
     if known.hostname != known.name { node.hostname = known.hostname }
-    let arguments = self[laptop].engine.nodeDaemonFlags(of: container) ?? []
-    node.daemon = (try? DaemonFlags(arguments: arguments, isLenient: true)) ?? DaemonFlags()
+    node.daemon = self[laptop].engine.machineFlags(of: container) ?? plan.machineDefaults
     let host = addMachine(node)
     fleet.machines[container] = host
     refreshNodeFiles(of: host, shownIn: container)

@@ -31,6 +31,8 @@ public struct WorldConfiguration: Sendable {
   public var authority: DockerCertificateAuthority.KeyDerivationSeed?
   /// The nodes, in order of host ID.
   public var nodes: [NodeConfiguration]
+  /// The size, architecture and Docker version of the laptop, which machines that are added later inherit.
+  public var machineDefaults: DaemonFlags = DaemonFlags()
   /// The one-way latency of a link.
   public var linkLatency = Duration.microseconds(50)
   /// The maximum random amount by which a link's latency is above or below `linkLatency`.

@@ -24,6 +24,8 @@ public struct LabDocument: Sendable, Equatable {
   public var personas: String?
   /// The dockerd flags of each node, by node name: `dockerd:`.
   public var daemons = SortedMap<String, DaemonFlags>()
+  /// The Docker version of all machines, or of some nodes: `engine-version:`.
+  package var engineVersions: [MachineSetting] = []
   /// The lab's commands, files, checks and solutions, in file order.
   public var items: [RunnableLabItem]
   /// The lab file's original text, for display and for rewriting.

@@ -1,5 +1,6 @@
 import ClusterControl
 import Engine
+import OSSupport
 import Shell
 import SimBase
 import YAML
@@ -81,10 +82,12 @@ struct LabParser {
   // MARK: Front matter
 
   private static let settings: [String] = [
-    "title", "nodes", "dockerd", "seed", "images", "personas", "prompts", "exercises",
+    "title", "nodes", "dockerd", "seed", "images", "personas", "prompts", "exercises", "engine-version",
   ]
 
   private mutating func readFrontMatter() throws(LabFileError) {
+    var daemonEntries: [SettingEntry] = []
+    var versionEntries: [SettingEntry] = []
     at = 1
     while at < lines.count, lines[at] != "---" {
       let number = at + 1
@@ -129,12 +132,12 @@ struct LabParser {
         document.hasIndependentExercises = value == "independent"
         document.hasGuidedExercises = value == "guided"
       case "personas": document.personas = Self.removingQuotes(value)
-      case "dockerd":
-        for (name, flags) in inner {
-          do { document.daemons[name] = try DaemonFlags(arguments: DaemonFlags.splitArguments(flags)) } catch {
-            throw LabFileError(line: number, "dockerd of \(name): \(error.text)")
-          }
+      case "dockerd": daemonEntries += inner.map { (number, $0.key, $0.value) }
+      case "engine-version":
+        if value.hasPrefix("{"), value.hasSuffix("}") {
+          inner = value.dropFirst().dropLast().split(separator: ",").map { parseKeyValue($0.trimmed()) ?? (String($0), "") }
         }
+        versionEntries += inner.isEmpty ? [(number, "*", value)] : inner.map { (number, $0.key, $0.value) }
       case "prompts":
         for (prefix, machine) in inner { prompts.append((prefix, machine == "laptop" ? .laptop : .node(machine))) }
       default:
@@ -144,6 +147,25 @@ struct LabParser {
     }
     guard at < lines.count else { throw LabFileError(line: 1, "the front matter has no closing ---") }
     at += 1
+    // The versions depend on the nodes, and the valid flags on the versions, wherever these stand in the file.
+    for entry in versionEntries { try addEngineVersion(entry) }
+    for (line, name, flags) in daemonEntries {
+      let arguments: [String] = DaemonFlags.splitArguments(flags) + document.engineVersions.flags(ofNode: name)
+      do { document.daemons[name] = try DaemonFlags(arguments: arguments) } catch {
+        throw LabFileError(line: line, "dockerd of \(name): \(error.text)")
+      }
+    }
+  }
+
+  private typealias SettingEntry = (line: Int, nodes: String, value: String)
+
+  private mutating func addEngineVersion(_ entry: SettingEntry) throws(LabFileError) {
+    let nodes: NodeSelection? = entry.nodes == "*" ? nil : NodeSelection(entry.nodes)
+    let value: String = Self.removingQuotes(entry.value.prefix { $0 != "#" }.trimmed())
+    do throws(LabError) {
+      document.engineVersions.append(try MachineSetting(.engineVersion, value: value, nodes: nodes, origin: "engine-version"))
+      try nodes?.validate(against: document.nodes.all.map(\.name), origin: "engine-version")
+    } catch { throw LabFileError(line: entry.line, error.description) }
   }
 
   /// Parses `key: value`. A quoted key may contain colons.

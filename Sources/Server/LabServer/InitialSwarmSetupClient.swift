@@ -26,8 +26,10 @@ extension LabServer {
     isForming = true
     defer { isForming = false }
     var endpoint = InitialSwarmSetupClient(server: self)
+    var setup = SwarmSetup(plan.nodes.map { ($0.name, $0.address) }, managers: plan.managers)
+    for node in plan.nodes where !node.labels.isEmpty { setup.labels[node.name] = node.labels }
     do throws(SwarmSetupError) {
-      try SwarmSetup(plan.nodes.map { ($0.name, $0.address) }, managers: plan.managers).run(through: &endpoint)
+      try setup.run(through: &endpoint)
     } catch {
       throw .refused(error.reason)
     }

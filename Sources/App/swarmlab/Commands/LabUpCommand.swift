@@ -24,6 +24,7 @@ struct LabUpCommand: ParsableCommand {
         swarmlab up --managers 3 --workers 2
         swarmlab up --bare --node node1 --node node2
         swarmlab up --lab 101
+        swarmlab up --engine-version 29 --memory 4G --arch worker3:arm64
       """)
 
   @OptionGroup var lab: LabNameOption
@@ -47,11 +48,7 @@ struct LabUpCommand: ParsableCommand {
       "Create the nodes of this lab file, and show it in the dashboard. `lab ls` lists the numbers of built-in ones.",
       valueName: "file"))
   var lesson: String?
-  @Option(
-    help: ArgumentHelp(
-      "The dockerd flags of some nodes, such as \"worker*=--label disk=ssd\". Can be repeated.",
-      valueName: "nodes=flags"))
-  var dockerd: [String] = []
+  @OptionGroup var machines: LabMachineOptions
   @Option(help: ArgumentHelp("Open a lab that `save` has written.", valueName: "file")) var from: String?
   @OptionGroup var images: SimulatedImageOptions
   @OptionGroup var real: RealContainerOptions
@@ -65,7 +62,7 @@ struct LabUpCommand: ParsableCommand {
 
   /// Whether the user gave any command-line option that configures the lab's nodes or images.
   private var describesLab: Bool {
-    managers != nil || workers != nil || bare || file != nil || subnet != nil || !dockerd.isEmpty || images.areGiven
+    managers != nil || workers != nil || bare || file != nil || subnet != nil || machines.areGiven || images.areGiven
       || real.areGiven || lesson != nil || empty
   }
 
@@ -142,6 +139,7 @@ struct LabUpCommand: ParsableCommand {
     let (hold, plan, isNew) = try lockOrCreateLab(folder, for: lessonFile, saved: saved)
     defer { withExtendedLifetime(hold) {} }
     if isNew && seed == nil && lessonFile == nil && saved == nil { CommandLineIO.writeError("seed \(plan.seed)") }
+    if isNew { printVersionNotices(of: plan, lesson: lessonFile) }
     do {
       do throws(RealEngineError) { try plan.realEngine?.checkCompatibility() } catch {
         throw LabError.refused("\(error).")
@@ -184,11 +182,23 @@ struct LabUpCommand: ParsableCommand {
   private func tryAddMissingNodes(_ folder: LabFolder) throws -> Bool {
     let plan = try folder.readConfiguration()
     if plan.isBare || managers == nil && workers == nil { return false }
-    let added = try LabNodeAdder(folder).addMissingNodes(
+    let requested = try requestedMachines(growing: plan)
+    if let other = plan.nodes.first(where: { !requested.isMet(by: $0) }) {
+      throw LabError.refused(
+        "no node was added: the options would also change \(other.name), which exists already. Name only the new nodes in "
+          + "them, as in `--cpus worker\(plan.workers + 1):4`.")
+    }
+    let added = try LabNodeAdder(folder, machines: requested).addMissingNodes(
       managers: managers ?? plan.managers, workers: workers ?? plan.workers)
     if added.isEmpty { return false }
+    for notice in requested.settings.compactMap(\.notice) { CommandLineIO.writeError(notice) }
     CommandLineIO.printLine("Lab \(plan.name) has grown: \(added.joined(separator: ", ")).")
     return true
+  }
+
+  private func requestedMachines(growing plan: LabConfiguration) throws -> RequestedMachines {
+    let names = LabConfiguration.defaultNodeNames(managers: managers ?? plan.managers, workers: workers ?? plan.workers)
+    return try RequestedMachines(machines, nodeNames: names)
   }
 
   /// Locks the lab, and creates its folder if there is none. An existing lab must match the options.
@@ -243,13 +253,12 @@ struct LabUpCommand: ParsableCommand {
     }
   }
 
-  /// Returns whether the command-line options can be satisfied just by adding nodes. They must set only the numbers of
-  /// managers and workers, and neither may be lower than the lab's. `up` then adds the missing nodes to the existing
-  /// lab.
-  private func optionsOnlyAddNodes(to plan: LabConfiguration) -> Bool {
+  /// Returns whether the command-line options can be satisfied just by adding nodes. They must change no existing node,
+  /// and the numbers of managers and workers may not be lower than the lab's.
+  private func optionsOnlyAddNodes(to plan: LabConfiguration) throws -> Bool {
     let asksForMore = (managers ?? plan.managers) >= plan.managers && (workers ?? plan.workers) >= plan.workers
-    return !plan.isBare && !bare && !empty && file == nil && subnet == nil && dockerd.isEmpty && !images.areGiven
-      && !real.areGiven && lesson == nil && asksForMore
+    return try !plan.isBare && !bare && !empty && file == nil && subnet == nil && !images.areGiven
+      && !real.areGiven && lesson == nil && asksForMore && plan.nodes.allSatisfy(requestedMachines(growing: plan).isMet)
   }
 
   /// Returns whether the error means that the lab's start was aborted, by Ctrl+C or by another swarmlab command. This
@@ -272,7 +281,7 @@ struct LabUpCommand: ParsableCommand {
   private func configurationsAreEquivalent(_ existing: LabConfiguration, _ requested: LabConfiguration) -> Bool {
     existing.nodes == requested.nodes && existing.managers == requested.managers
       && existing.catalog == requested.catalog
-      && existing.real == requested.real
+      && existing.real == requested.real && existing.machineDefaults == requested.machineDefaults
   }
 
   /// Builds a new lab's configuration from the command-line options, a Compose file or a lesson.
@@ -285,7 +294,7 @@ struct LabUpCommand: ParsableCommand {
       managerCount = lessonFile.managers
       nodes = try makeNodeConfigurations(
         lessonFile.initialNodes().map { ($0.name, $0.address) },
-        daemonFlags: lessonFile.initialNodes().map { lessonFile.document.daemons[$0.name] ?? DaemonFlags() })
+        daemonFlags: lessonFile.initialNodes().map { lessonFile.document.daemonFlags(ofNode: $0.name) })
     } else if let file {
       let compose = try ComposeDockerInDockerNodes(at: file)
       nodes = try makeNodeConfigurations(compose.nodes.map { ($0.name, nil) }, daemonFlags: compose.nodes.map(\.daemon))
@@ -296,11 +305,23 @@ struct LabUpCommand: ParsableCommand {
       let names = LabConfiguration.defaultNodeNames(managers: managerCount, workers: workers ?? 3)
       nodes = try makeNodeConfigurations(names.map { ($0, nil) })
     }
-    return LabConfiguration(
+    if managerCount == 0, !machines.label.isEmpty {
+      throw LabError.malformed(
+        "--label: only the nodes of a swarm have node labels, and this lab starts without one. For an engine label, "
+          + "write --dockerd 'NODES=--label KEY=VALUE'.")
+    }
+    var plan = LabConfiguration(
       name: folder.name, seed: seed, nodes: nodes, managers: managerCount, speed: speed ?? 1, block: block,
       catalog: try lessonFile.map { try images.loadPersonaCatalog(of: $0.document, in: $0.path) }
         ?? images.loadPersonaCatalog(),
       real: try real.makeRealEngineSettings(for: folder))
+    plan.machineDefaults = lessonFile?.document.machineDefaults ?? DaemonFlags()
+    guard machines.areGiven else { return plan }
+    try RequestedMachines(machines, nodeNames: nodes.map(\.name)).apply(to: &plan)
+    if let mismatch = lessonFile?.describeVersionMismatch(with: plan) {
+      throw LabError.malformed("\(mismatch) Leave out --engine-version, or change `engine-version:` in the file.")
+    }
+    return plan
   }
 
   private func parseNodeNameAndAddress(_ text: String) throws -> (String, String?) {
@@ -325,17 +346,22 @@ struct LabUpCommand: ParsableCommand {
       if !seen.insert(entry.name).inserted {
         throw LabError.malformed("two nodes are called \(entry.name): give each a name of its own.")
       }
-      let own = index < daemons.count ? daemons[index] : DaemonFlags()
-      let daemon = try DockerdOptionParser.daemonFlags(ofNode: entry.name, dockerdOptions: dockerd, baseFlags: own)
+      let daemon = index < daemons.count ? daemons[index] : DaemonFlags()
       nodes.append(
         LabConfiguration.Node(
           name: entry.name, address: try entry.address ?? addresses.address(forNodeAt: index), daemon: daemon))
     }
-    try DockerdOptionParser.validateNodePatterns(dockerd, nodeNames: nodes.map(\.name))
     return nodes
   }
 
   // MARK: Output
+
+  /// Says which versions stand in for others, except for those of a lesson, which its loader has reported.
+  private func printVersionNotices(of plan: LabConfiguration, lesson: Lesson?) {
+    var printed: Set<String> = Set(lesson?.document.engineVersions.compactMap(\.notice) ?? [])
+    let notices: [String?] = [plan.machineDefaults.versionNotice] + plan.nodes.map(\.daemon.versionNotice)
+    for case let notice? in notices where printed.insert(notice).inserted { CommandLineIO.writeError(notice) }
+  }
 
   private func printLabSummary(_ folder: LabFolder, _ plan: LabConfiguration, isNew: Bool) {
     CommandLineIO.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")

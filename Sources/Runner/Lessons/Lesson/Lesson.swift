@@ -180,6 +180,17 @@ package struct Lesson: Equatable, Sendable {
     }
   }
 
+  /// Describes how a lab's first Docker versions differ from those that the lesson asks for. Returns nil if they match.
+  package func describeVersionMismatch(with plan: LabConfiguration) -> String? {
+    let machines: [(name: String, flags: DaemonFlags)] =
+      plan.nodes.isEmpty ? [("the laptop", plan.machineDefaults)] : plan.nodes.map { ($0.name, $0.daemon) }
+    for (name, flags) in machines {
+      guard let wanted = document.engineVersion(ofNode: name), wanted != flags.engineVersion else { continue }
+      return "This file begins with Docker \(wanted) on \(name), but lab \(plan.name) with \(flags.engineVersion)."
+    }
+    return nil
+  }
+
   /// Describes how a lab's nodes or images differ from those that the lesson needs. Returns nil if they match.
   func describeMismatch(with plan: LabConfiguration) -> String? {
     let wanted: [LabNode]
@@ -193,6 +204,7 @@ package struct Lesson: Equatable, Sendable {
         "This file begins with \(describeNodes(names: wanted.map(\.name), managers: managers)), but lab \(plan.name) has "
         + "\(describeNodes(names: plan.nodes.map(\.name), managers: plan.managers))."
     }
+    if let mismatch = describeVersionMismatch(with: plan) { return mismatch }
     for (wanted, node) in zip(wanted, plan.nodes) {
       if let address = wanted.address, address != node.address {
         return "This file has \(node.name) at \(address), but lab \(plan.name) has it at \(node.address)."

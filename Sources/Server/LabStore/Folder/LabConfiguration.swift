@@ -16,6 +16,8 @@ public struct LabConfiguration: Sendable, Equatable {
     public var address: String
     /// The flags that the node's dockerd starts with.
     public var daemon: DaemonFlags
+    /// The node labels that the node gets when the swarm is formed.
+    public var labels: SortedMap<String, String> = [:]
 
     public init(name: String, address: String, daemon: DaemonFlags = DaemonFlags()) {
       self.name = name
@@ -30,6 +32,8 @@ public struct LabConfiguration: Sendable, Equatable {
   public var seed: UInt64
   /// The nodes, managers first.
   public var nodes: [Node]
+  /// The size, architecture and Docker version of the laptop, which machines that are added later inherit.
+  public var machineDefaults: DaemonFlags = DaemonFlags()
   /// The number of nodes that become managers, or 0 if the nodes form no swarm.
   public var managers: Int
   /// The clock's speed, in virtual seconds per second of wall time.
@@ -107,6 +111,7 @@ extension LabConfiguration {
       $0.field("speed", speed)
       $0.field("block", block)
       if let tlsSecret { $0.field("tlsSecret", tlsSecret) }
+      if !machineDefaults.arguments.isEmpty { $0.field("machineDefaults", machineDefaults.arguments) }
       if isConfined { $0.field("confined", true) }
       if let real { $0.field("real") { real.write(to: &$0) } }
       if catalog.isStrict { $0.field("strictImages", true) }
@@ -144,6 +149,8 @@ extension LabConfiguration {
             $0.field("name", node.name)
             $0.field("address", node.address)
             if !node.daemon.arguments.isEmpty { $0.field("dockerd", node.daemon.arguments) }
+            if node.labels.isEmpty { return }
+            $0.field("labels") { $0.writeValue(.object(node.labels.map { JSON.Field($0.key, .string($0.value)) })) }
           }
         }
       }
@@ -175,7 +182,9 @@ extension LabConfiguration {
       guard let name = node["name"].string, let address = node["address"].string,
         let daemon = try? DaemonFlags(arguments: (node["dockerd"].array ?? []).compactMap(\.string), isLenient: true)
       else { return nil }
-      read.append(Node(name: name, address: address, daemon: daemon))
+      var entry = Node(name: name, address: address, daemon: daemon)
+      for label in node["labels"].fields ?? [] { entry.labels[label.key] = label.value.string }
+      read.append(entry)
     }
     var files: [ImagePersonaFile] = []
     for file in document["personas"].array ?? [] {
@@ -196,6 +205,8 @@ extension LabConfiguration {
     }
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), catalog: catalog)
+    guard let defaults = try? DaemonFlags(arguments: (document["machineDefaults"].array ?? []).compactMap(\.string)) else { return nil }
+    machineDefaults = defaults
     tlsSecret = document["tlsSecret"].string
     isConfined = document["confined"].bool ?? false
     format = Int(document["format"].int ?? 1)

@@ -58,6 +58,7 @@ package class LabServerSimulation {
     }
     var rng = SeededRNG(seed: plan.seed, label: "epoch/\(epoch)")
     var whole = WorldConfiguration(seed: epoch == 0 ? plan.seed : rng.next(), nodes: nodes)
+    whole.machineDefaults = plan.machineDefaults
     whole.authority = plan.authority
     whole.engine = plan.catalog.engine
     whole.engine.behavesAsInFormat1 = isFormat1
@@ -149,6 +150,16 @@ package class LabServerSimulation {
   package func isEngineRunning(onNode node: Int) -> Bool {
     let host = HostID(node)
     return node < world.plan.nodes.count ? world.node(host).isUp : host == world.laptop
+  }
+
+  /// Writes a node's Docker version, architecture and size, for `status`.
+  package func writeMachineFields(ofNode node: Int, to writer: inout JSONWriter) {
+    guard node < world.plan.nodes.count else { return }
+    let host = HostID(node)
+    writer.field("engineVersion", world[host].engine.dockerVersion.release.number)
+    writer.field("architecture", world[host].engine.architecture.rawValue)
+    writer.field("cpus", world[host].engine.config.cpus)
+    writer.field("memoryBytes", Int(world[host].engine.config.memory))
   }
 
   /// Returns whether a machine is switched on, even if its engine is stopped.
