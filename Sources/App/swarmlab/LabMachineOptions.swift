@@ -8,15 +8,24 @@ import SimBase
 
 /// The options of `up` that describe the nodes' machines and engines.
 struct LabMachineOptions: ParsableArguments {
-  @Option(help: ArgumentHelp("The Docker version, 28.5 or 29.7. Can be repeated. (default: 28.5)", valueName: "[nodes:]version"))
+  @Option(
+    help: ArgumentHelp(
+      "The Docker version, 28.5 or 29.7. Can be repeated. (default: 28.5)", valueName: "[nodes:]version"))
   var engineVersion: [String] = []
-  @Option(parsing: .unconditionalSingleValue, help: ArgumentHelp("The number of CPUs. Can be repeated. (default: 2)", valueName: "[nodes:]count"))
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp("The number of CPUs. Can be repeated. (default: 2)", valueName: "[nodes:]count"))
   var cpus: [String] = []
-  @Option(help: ArgumentHelp("The memory, such as 512M or 8G. Can be repeated. (default: 23.5G)", valueName: "[nodes:]size"))
+  @Option(
+    help: ArgumentHelp("The memory, such as 512M or 8G. Can be repeated. (default: 23.5G)", valueName: "[nodes:]size"))
   var memory: [String] = []
-  @Option(help: ArgumentHelp("The architecture, amd64 or arm64. Can be repeated. (default: amd64)", valueName: "[nodes:]arch"))
+  @Option(
+    help: ArgumentHelp("The architecture, amd64 or arm64. Can be repeated. (default: amd64)", valueName: "[nodes:]arch")
+  )
   var arch: [String] = []
-  @Option(help: ArgumentHelp("A node label, such as 'worker1,manager1:zone=a'. Can be repeated.", valueName: "nodes:key=value"))
+  @Option(
+    help: ArgumentHelp(
+      "A node label, such as 'worker1,manager1:zone=a'. Can be repeated.", valueName: "nodes:key=value"))
   var label: [String] = []
   @Option(
     help: ArgumentHelp(
@@ -82,7 +91,8 @@ struct RequestedMachines {
 
   /// Returns whether a node was created with all that the options ask for.
   func isMet(by node: LabConfiguration.Node) -> Bool {
-    let present: [String] = node.daemon.arguments + [node.daemon.engineVersion.daemonFlag, node.daemon.architecture.daemonFlag]
+    let present: [String] =
+      node.daemon.arguments + [node.daemon.engineVersion.daemonFlag, node.daemon.architecture.daemonFlag]
     return arguments(ofNode: node.name).allSatisfy(present.contains)
       && labels(ofNode: node.name).allSatisfy { node.labels[$0.key] == $0.value }
   }

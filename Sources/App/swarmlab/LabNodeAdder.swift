@@ -53,7 +53,9 @@ struct LabNodeAdder {
     let missing = try LabConfiguration.defaultNodeNames(managers: managers, workers: workers).filter { name in
       if !existing.contains(name) { return true }
       if planned.contains(name) { return false }
-      if machines.describes(node: name) { CommandLineIO.writeError("\(name) was added earlier, and keeps its machine.") }
+      if machines.describes(node: name) {
+        CommandLineIO.writeError("\(name) was added earlier, and keeps its machine.")
+      }
       if responsive.contains(name) { return try fetchSwarmInfo(ofNode: name)["LocalNodeState"].string == "inactive" }
       CommandLineIO.writeError("\(name) exists but is stopped or frozen, and stays as it is.")
       return false
@@ -149,7 +151,7 @@ struct LabNodeAdder {
       body: [
         "Image": "docker:dind", "Hostname": .string(name), "HostConfig": ["Privileged": true, "NetworkMode": "lab"],
         "NetworkingConfig": ["EndpointsConfig": ["lab": endpoint]],
-"Cmd": flags.arguments.isEmpty ? .null : .array(flags.arguments.map(JSON.string)),
+        "Cmd": flags.arguments.isEmpty ? .null : .array(flags.arguments.map(JSON.string)),
       ])
   }
 

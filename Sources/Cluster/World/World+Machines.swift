@@ -43,7 +43,9 @@ extension World {
     if hasLaptop { return }
     let network = DockerNetworkForLabMachines(of: plan.nodes)
     let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isPoweredOn($0)) }
-    let laptop = addMachine(WorldConfiguration.NodeConfiguration(name: "laptop", ip: network.gateway.description, daemon: plan.machineDefaults))
+    let laptop = addMachine(
+      WorldConfiguration.NodeConfiguration(
+        name: "laptop", ip: network.gateway.description, daemon: plan.machineDefaults))
     let now = now
     let containers = withNodeThenFlushSocketOperations(laptop) { slot in
       slot.node.mutateEngineAndDeliverEvents(at: now) { engine, out in

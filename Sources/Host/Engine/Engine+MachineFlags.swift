@@ -13,7 +13,9 @@ extension Engine {
   }
 
   /// Returns the machine that a container's programs see. A node's container sees its node, not the laptop.
-  func hardware(seenFrom containerNumber: ContainerNumber) -> (cpus: Int, memory: UInt64, architecture: MachineArchitecture) {
+  func hardware(seenFrom containerNumber: ContainerNumber) -> (
+    cpus: Int, memory: UInt64, architecture: MachineArchitecture
+  ) {
     guard config.hostsMachines, let flags = machineFlags(of: disk.containers[existing: containerNumber].id) else {
       return (config.cpus, config.memory, architecture)
     }
@@ -24,7 +26,9 @@ extension Engine {
 extension DaemonFlags {
   /// Returns the flag for the version in a tag such as `docker:29-dind`, and none for `docker:dind`.
   public static func arguments(ofDindImage image: String) -> [String] {
-    guard let reference = try? ImageReference(image), reference.path.split(separator: "/").last == "docker" else { return [] }
+    guard let reference = try? ImageReference(image), reference.path.split(separator: "/").last == "docker" else {
+      return []
+    }
     let version = String((reference.tag ?? "").prefix { $0 != "-" })
     return EngineVersion(nearestTo: version) == nil ? [] : ["--lab-engine-version=\(version)"]
   }

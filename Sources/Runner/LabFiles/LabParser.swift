@@ -135,7 +135,9 @@ struct LabParser {
       case "dockerd": daemonEntries += inner.map { (number, $0.key, $0.value) }
       case "engine-version":
         if value.hasPrefix("{"), value.hasSuffix("}") {
-          inner = value.dropFirst().dropLast().split(separator: ",").map { parseKeyValue($0.trimmed()) ?? (String($0), "") }
+          inner = value.dropFirst().dropLast().split(separator: ",").map {
+            parseKeyValue($0.trimmed()) ?? (String($0), "")
+          }
         }
         versionEntries += inner.isEmpty ? [(number, "*", value)] : inner.map { (number, $0.key, $0.value) }
       case "prompts":
@@ -163,7 +165,8 @@ struct LabParser {
     let nodes: NodeSelection? = entry.nodes == "*" ? nil : NodeSelection(entry.nodes)
     let value: String = Self.removingQuotes(entry.value.prefix { $0 != "#" }.trimmed())
     do throws(LabError) {
-      document.engineVersions.append(try MachineSetting(.engineVersion, value: value, nodes: nodes, origin: "engine-version"))
+      document.engineVersions.append(
+        try MachineSetting(.engineVersion, value: value, nodes: nodes, origin: "engine-version"))
       try nodes?.validate(against: document.nodes.all.map(\.name), origin: "engine-version")
     } catch { throw LabFileError(line: entry.line, error.description) }
   }

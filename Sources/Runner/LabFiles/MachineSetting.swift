@@ -62,10 +62,14 @@ package struct MachineSetting: Sendable, Equatable {
       }
       daemonFlag = "--lab-cpus=\(count)"
     case .memory:
-      guard let bytes = Self.parseMemorySize(value) else { throw .malformed("\(origin): write a size such as 512M or 8G.") }
+      guard let bytes = Self.parseMemorySize(value) else {
+        throw .malformed("\(origin): write a size such as 512M or 8G.")
+      }
       daemonFlag = "--lab-memory=\(bytes)"
     case .architecture:
-      guard let architecture = MachineArchitecture(name: value) else { throw .malformed("\(origin): write amd64 or arm64.") }
+      guard let architecture = MachineArchitecture(name: value) else {
+        throw .malformed("\(origin): write amd64 or arm64.")
+      }
       daemonFlag = architecture.daemonFlag
     case .engineVersion:
       guard let version = EngineVersion(nearestTo: value) else {
@@ -90,7 +94,9 @@ package struct MachineSetting: Sendable, Equatable {
 
 extension [MachineSetting] {
   /// The `dockerd` flags of the settings that name no nodes.
-  package var flagsOfAllMachines: [String] { filter { $0.nodes == nil }.map(\.daemonFlag).withoutOverriddenMachineFlags }
+  package var flagsOfAllMachines: [String] {
+    filter { $0.nodes == nil }.map(\.daemonFlag).withoutOverriddenMachineFlags
+  }
 
   /// Returns a node's `dockerd` flags. A setting that names the node overrides one for all machines.
   package func flags(ofNode name: String) -> [String] {

@@ -6,9 +6,12 @@ extension RealSwarmBackend {
   package func reportOtherEngineVersions(than document: LabDocument) {
     for member in members {
       let actual: String = member.engine.firstInfo["ServerVersion"].string ?? "of an unknown version"
-      guard let wanted = document.engineVersion(ofNode: member.name), EngineVersion(nearestTo: actual) != wanted else { continue }
+      guard let wanted = document.engineVersion(ofNode: member.name), EngineVersion(nearestTo: actual) != wanted else {
+        continue
+      }
       _ = recordSkippedCommand(
-        "`engine-version:` asks for Docker \(wanted) on \(member.name), but its real engine is \(actual)", changesCluster: true)
+        "`engine-version:` asks for Docker \(wanted) on \(member.name), but its real engine is \(actual)",
+        changesCluster: true)
     }
   }
 }

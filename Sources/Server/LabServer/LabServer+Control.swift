@@ -39,6 +39,7 @@ extension LabServer: DashboardServerDelegate {
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
     switch (request.method, path) {
     case ("GET", "/status"): sendJSONResponse(to: connection, body: statusJSON)
+    case ("GET", "/machines"): sendJSONResponse(to: connection, body: machinesJSON)
     case ("GET", "/unmodelled"):
       sendJSONResponse(
         to: connection, body: encodeJSONObject { $0.field("notModelled", world.unmodelledSettingDescriptions()) })
@@ -111,11 +112,16 @@ extension LabServer: DashboardServerDelegate {
     }
   }
 
+  /// The nodes of `/status` with their versions and sizes, which `up` has no time to read for a large lab.
+  private var machinesJSON: [UInt8] {
+    encodeJSONObject { writeNodeFields(&$0, adding: world.writeMachineFields) }
+  }
+
   private var portsJSON: [UInt8] {
     ports?.rescanChangedPorts()
     return encodeJSONObject {
       if let proxy = ports?.proxy { $0.field("proxy", proxy) }
-      writeNodeFields(&$0, includingPublishedPorts: true)
+      writeNodeFields(&$0, adding: writePortFields)
     }
   }
 
@@ -161,7 +167,9 @@ extension LabServer: DashboardServerDelegate {
     if let next = world.nextEventTime() { writer.field("nextEvent", next.description) }
   }
 
-  private func writeNodeFields(_ writer: inout JSONWriter, includingPublishedPorts withPorts: Bool = false) {
+  private func writeNodeFields(
+    _ writer: inout JSONWriter, adding writeMore: (Int, inout JSONWriter) -> Void = { _, _ in }
+  ) {
     writer.field("nodes") {
       $0.array(machines.indices.filter { machines[$0].exists && !machines[$0].isLaptop }) { writer, index in
         writer.object {
@@ -174,7 +182,7 @@ extension LabServer: DashboardServerDelegate {
           }
           $0.field("up", world.isEngineRunning(onNode: index))
           if !world.isEngineRunning(onNode: index), world.isPoweredOn(node: index) { $0.field("engineStopped", true) }
-          if withPorts { writePortFields(of: index, to: &$0) }
+          writeMore(index, &$0)
         }
       }
     }

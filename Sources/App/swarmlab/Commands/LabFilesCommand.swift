@@ -220,7 +220,9 @@ enum LabFileLoader {
         "\(file) has no commands, so there is nothing to run: write them in blocks that begin with ```console, such as "
           + "`[root@node1 ~]# docker swarm init`." + advice)
     }
-    for notice in document.engineVersions.compactMap(\.notice) { CommandLineIO.writeError("\(file): \(notice)".printable) }
+    for notice in document.engineVersions.compactMap(\.notice) {
+      CommandLineIO.writeError("\(file): \(notice)".printable)
+    }
     return document
   }
 

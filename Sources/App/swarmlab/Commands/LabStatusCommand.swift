@@ -26,8 +26,12 @@ struct LabStatusCommand: ParsableCommand {
     }
     let status = try LabControlSocketClient(folder).get("/status")
     let unmodelled = (try? LabControlSocketClient(folder).get("/unmodelled"))?["notModelled"].array ?? []
+    // The server of an earlier build does not describe its machines.
+    let machines: [JSON]? = (try? LabControlSocketClient(folder).get("/machines"))?["nodes"].array
     if json {
-      CommandLineIO.printLine(JSON.object((status.fields ?? []) + [JSON.Field("notModelled", .array(unmodelled))]).text)
+      let nodes = JSON.Field("nodes", machines.map(JSON.array) ?? status["nodes"])
+      let fields: [JSON.Field] = (status.fields ?? []).map { $0.key == nodes.key ? nodes : $0 }
+      CommandLineIO.printLine(JSON.object(fields + [JSON.Field("notModelled", .array(unmodelled))]).text)
       return
     }
     CommandLineIO.printLine(
@@ -42,10 +46,29 @@ struct LabStatusCommand: ParsableCommand {
     for bug in status["bugs"].array ?? [] {
       CommandLineIO.printLine("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
     }
+    printMachines(machines ?? [])
     for line in unmodelled { CommandLineIO.printLine("not modelled  \(line.string ?? "")") }
     CommandLineIO.printLine("trace         \(status["trace"].string ?? "?")")
     CommandLineIO.printLine("")
     NodeTablePrinter.printNodes(status)
+  }
+
+  /// Prints one line for each combination of version, architecture and size.
+  private func printMachines(_ nodes: [JSON]) {
+    var groups: SortedMap<String, [String]> = [:]
+    for node in nodes {
+      let cpus: Int64 = node["cpus"].int ?? 0
+      let mebibytes: Int64 = (node["memoryBytes"].int ?? 0) >> 20
+      let memory: String = mebibytes < 1_024 ? "\(mebibytes) MiB" : "\((Double(mebibytes) / 102.4).rounded() / 10) GiB"
+      let platform: String = "Docker \(node["engineVersion"].string ?? "?"), \(node["architecture"].string ?? "?")"
+      groups["\(platform), \(cpus) \(cpus == 1 ? "CPU" : "CPUs"), \(memory)", default: []].append(
+        node["name"].string ?? "")
+    }
+    for (machine, names) in groups {
+      let some: String =
+        names.prefix(8).joined(separator: ", ") + (names.count > 8 ? " and \(names.count - 8) more" : "")
+      CommandLineIO.printLine("machines      \(machine)" + (groups.count == 1 ? "" : ": \(some)"))
+    }
   }
 }
 

@@ -279,8 +279,10 @@ struct LabUpCommand: ParsableCommand {
   }
 
   private func configurationsAreEquivalent(_ existing: LabConfiguration, _ requested: LabConfiguration) -> Bool {
-    existing.nodes == requested.nodes && existing.managers == requested.managers
-      && existing.catalog == requested.catalog
+    var catalog: ImagePersonaCatalog = requested.catalog
+    catalog.enforcesStartChecks = existing.catalog.enforcesStartChecks  // No option sets it, and older labs lack it.
+    return existing.nodes == requested.nodes && existing.managers == requested.managers
+      && existing.catalog == catalog
       && existing.real == requested.real && existing.machineDefaults == requested.machineDefaults
   }
 

@@ -114,6 +114,7 @@ extension LabConfiguration {
       if !machineDefaults.arguments.isEmpty { $0.field("machineDefaults", machineDefaults.arguments) }
       if isConfined { $0.field("confined", true) }
       if let real { $0.field("real") { real.write(to: &$0) } }
+      if catalog.enforcesStartChecks { $0.field("startChecks", true) }
       if catalog.isStrict { $0.field("strictImages", true) }
       if !catalog.preloaded.isEmpty { $0.field("preloadedImages", catalog.preloaded) }
       if !catalog.outsideServers.isEmpty { $0.field("outsideServers", catalog.outsideServers) }
@@ -194,6 +195,7 @@ extension LabConfiguration {
     guard var catalog = try? ImagePersonaCatalog(files, isStrict: document["strictImages"].bool ?? false) else {
       return nil
     }
+    catalog.enforcesStartChecks = document["startChecks"].bool ?? false
     catalog.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
     catalog.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
     for startup in document["startups"].array ?? [] {
@@ -205,7 +207,8 @@ extension LabConfiguration {
     }
     self.init(
       name: name, seed: seed, nodes: read, managers: Int(managers), speed: speed, block: Int(block), catalog: catalog)
-    guard let defaults = try? DaemonFlags(arguments: (document["machineDefaults"].array ?? []).compactMap(\.string)) else { return nil }
+    guard let defaults = try? DaemonFlags(arguments: (document["machineDefaults"].array ?? []).compactMap(\.string))
+    else { return nil }
     machineDefaults = defaults
     tlsSecret = document["tlsSecret"].string
     isConfined = document["confined"].bool ?? false
