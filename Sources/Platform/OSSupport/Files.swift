@@ -9,12 +9,17 @@ import SystemPackage
 /// File system operations whose errors name the file.
 public enum Files {
   /// Reads a whole file.
-  public static func read(_ path: String) throws(LabError) -> [UInt8] {
+  public static func read(_ path: String) throws(LabError) -> [UInt8] { try read(path, stoppingAfter: .max) }
+
+  /// Reads a file until it ends or more than `limit` bytes have been read.
+  package static func read(_ path: String, stoppingAfter limit: Int) throws(LabError) -> [UInt8] {
     try addingPathToErrors(action: "read", path: path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
       return try file.closeAfter {
         var bytes: [UInt8] = []
-        while case let more = try readChunk(fromDescriptor: file.rawValue), !more.isEmpty { bytes += more }
+        while bytes.count <= limit, case let more = try readChunk(fromDescriptor: file.rawValue), !more.isEmpty {
+          bytes += more
+        }
         return bytes
       }
     }

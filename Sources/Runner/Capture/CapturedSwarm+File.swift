@@ -8,12 +8,13 @@ extension CapturedSwarm {
   static let format: Int64 = 1
   /// The value of `kind`, which tells a capture from any other JSON.
   static let kind: JSON = "swarmlab-capture"
-  /// The maximum size of a file, and of one answer of a manager.
+  /// The maximum size of a file.
   public static let byteLimit: Int = 256 << 20
 
   /// Reads and validates a file.
   public init(contentsOf path: String) throws(LabError) {
-    try self.init(bytes: try Files.read(path), source: path)
+    if Files.size(of: path) > Self.byteLimit { throw Self.tooLarge(path) }
+    try self.init(bytes: try Files.read(path, stoppingAfter: Self.byteLimit), source: path)
   }
 
   /// Parses and validates the content of a file. Errors call it `source`.
@@ -34,11 +35,25 @@ extension CapturedSwarm {
         "\(source) is a capture of format \(format), which a later swarmlab wrote; this one knows formats up to "
           + "\(Self.format). Open it with that version or a newer one.")
     }
-    self.document = document
+    do { try self.init(validating: document) } catch { throw Self.invalid(source, because: error.reason) }
   }
 
   /// The content of the file: indented JSON.
   public var bytes: [UInt8] { Array((JQPrinter(indentation: "  ").text(of: document) + "\n").utf8) }
+
+  /// Returns whether a file begins as a capture does, whatever its format and even if the rest is damaged.
+  package static func isCapture(at path: String) -> Bool {
+    guard Files.isRegularFile(path), let start = try? Files.read(path, stoppingAfter: 0) else { return false }
+    return DecodedTextFile(Array(start.prefix(200))).text.filter { !$0.isWhitespace }.hasPrefix(
+      "{\"kind\":" + kind.text)
+  }
+
+  /// Writes the file atomically, with mode 0600.
+  package func write(to path: String) throws(LabError) {
+    let content = bytes
+    if content.count > Self.byteLimit { throw Self.tooLarge("the swarm") }
+    try Files.replaceUserFile(path, with: content)
+  }
 
   private static func parse(_ bytes: [UInt8]) throws(JSONError) -> JSON {
     // Decoding takes time, and only a file that an editor has saved needs it.

@@ -28,7 +28,7 @@ public struct CapturedSwarm: Sendable, Equatable {
   public var swarm: JSON { document["swarm"] }
   public var nodes: [JSON] { document["nodes"].array ?? [] }
   public var services: [JSON] { document["services"].array ?? [] }
-  /// The tasks that are meant to run, and the last task of each slot that has no such task.
+  /// The tasks that are meant to run, and the last ended task of each slot that has no running one.
   public var tasks: [JSON] { document["tasks"].array ?? [] }
   /// The networks of swarm scope, and those of `host` and `bridge` that a service uses.
   public var networks: [JSON] { document["networks"].array ?? [] }

@@ -7,7 +7,7 @@ package enum EngineAddressParser {
   /// The default engine address.
   package static let standard = "unix:///var/run/docker.sock"
   /// The default engine address when TLS is enabled.
-  static let standardTLS = "tcp://localhost:2376"
+  package static let standardTLS = "tcp://localhost:2376"
 
   /// Parses an engine address and fills in its defaults. Throws Docker's initialization error if `text` is invalid.
   package static func parseAddress(_ text: String) throws(FlagError) -> String {

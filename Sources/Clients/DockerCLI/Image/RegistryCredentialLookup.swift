@@ -11,16 +11,37 @@ package struct RegistryCredentialLookup {
 
   /// Returns the `X-Registry-Auth` value for an image's registry. Without credentials it encodes an empty object.
   package func authHeader(for image: String) -> String {
-    let host = (try? ImageReference(image))?.name.splitOnce("/")?.before ?? "docker.io"
-    let server = host == "docker.io" ? "https://index.docker.io/v1/" : host
-    let stored = session.settings["auths"][server]
+    Self.encode(Self.storedLogin(for: Self.server(ofImage: image), in: session.settings) ?? [:])
+  }
+
+  /// Returns the name under which the login for an image's registry is stored.
+  package static func server(ofImage image: String) -> String {
+    let host = (try? ImageReference(image))?.domain ?? "docker.io"
+    return host == "docker.io" ? "https://index.docker.io/v1/" : host
+  }
+
+  /// Returns the program that keeps a server's login; nil if `config.json` keeps it.
+  package static func helper(for server: String, in config: JSON) -> String? {
+    let name = config["credHelpers"][server].string ?? config["credsStore"].string ?? ""
+    return name.isEmpty ? nil : "docker-credential-" + name
+  }
+
+  /// Returns the login that `config.json` itself has for a server. Old clients stored it under a URL.
+  package static func storedLogin(for server: String, in config: JSON) -> JSON? {
+    let entries = config["auths"].fields ?? []
+    let entry =
+      entries.last { $0.key == server } ?? entries.first { ($0.key + "/").includes("://\(server)/") }
+    guard let stored = entry?.value else { return nil }
     var fields: [JSON.Field] = []
     if let text = stored["auth"].string,
       let (user, password) = String(decoding: decodedBase64(text), as: UTF8.self).splitOnce(":")
     {
       fields = [.init("username", .string(user)), .init("password", .string(password))]
-      fields.append(.init("serveraddress", .string(server)))
     }
-    return base64Text(Array(JSON.object(fields).text.utf8), urlSafe: true)
+    fields += (stored.fields ?? []).filter { ["identitytoken", "registrytoken"].contains($0.key) }
+    return fields.isEmpty ? nil : .object(fields + [.init("serveraddress", .string(server))])
   }
+
+  /// Encodes a login as the value of `X-Registry-Auth`.
+  package static func encode(_ login: JSON) -> String { base64Text(Array(login.text.utf8), urlSafe: true) }
 }

@@ -1,3 +1,4 @@
+import Capture
 import EngineTypes
 import SimBase
 
@@ -13,10 +14,6 @@ struct ServiceDependencyAnalyzer {
   private let routes: SortedMap<String, ProxyRoutes>
   private(set) var descriptions: SortedMap<String, ServiceDescription>
 
-  private static let hostWords: Set<Substring> = [
-    "host", "hosts", "hostname", "server", "servers", "addr", "address", "addresses", "url", "urls", "uri", "endpoint",
-    "endpoints", "dsn", "broker", "brokers", "nodes", "upstream", "backend", "connect", "dbhost", "pghost",
-  ]
   /// Words in an environment variable's name that show that it holds the address of the service itself or of its
   /// clients. Such a variable does not name a dependency.
   private static let ownAddressWords: Set<Substring> = [
@@ -108,7 +105,7 @@ struct ServiceDependencyAnalyzer {
     for (key, value) in caller.service.variables {
       let words = Set(key.lowercased().split { !$0.isLetter })
       if !words.isDisjoint(with: Self.ownAddressWords) { continue }
-      for host in Self.hostNames(in: value, acceptsBareNames: !words.isDisjoint(with: Self.hostWords)) {
+      for host in Self.hostNames(in: value, acceptsBareNames: SettingName(key).suggestsHost) {
         guard let callee = resolveHostName(host, from: caller) else { continue }
         let mayBeNeeded = !words.contains("cache") && !hasRoutes(caller)
         addCall(from: caller, to: callee, mayBeNeeded: mayBeNeeded, evidence: "\(key) names \(host)")

@@ -1,0 +1,71 @@
+import Crypto
+import DockerCLI
+import EngineTypes
+import OSSupport
+import SimBase
+
+/// The user's settings for docker: its environment variables, `config.json` and contexts.
+///
+/// Source: docker/cli `cli/command/cli.go`, `cli/command/defaultcontextstore.go`, `cli/context/docker/load.go`.
+package struct DockerClientSettings: Sendable {
+  private let environment: @Sendable (String) -> String?
+
+  package init(environment: @escaping @Sendable (String) -> String? = { CurrentProcess.environmentVariable(named: $0) })
+  {
+    self.environment = environment
+  }
+
+  /// Returns the engine of a context. Without a name, it is the engine that a plain `docker` command would use.
+  package func endpoint(ofContext given: String? = nil) throws(EngineUnreachableError) -> DockerEndpoint {
+    let name: String = if let given { given } else { try currentContext() }
+    if name == "default" { return try endpoint(atHost: variable("DOCKER_HOST")) }
+    let id = SHA256.hexDigest(name)
+    let stored = try readFile("contexts/meta/\(id)/meta.json")["Endpoints"]["docker"]
+    guard let host = stored["Host"].string else {
+      throw EngineUnreachableError(reason: "there is no context '\(name)'; `docker context ls` lists them")
+    }
+    let tlsFolder = "\(folder)/contexts/tls/\(id)/docker"
+    let hasFiles = !Files.visibleEntryNames(in: tlsFolder).isEmpty
+    let skipsVerification = stored["SkipTLSVerify"] == true
+    let tls = DockerEndpoint.TLSSettings(folder: hasFiles ? tlsFolder : nil, verifiesServer: !skipsVerification)
+    return try DockerEndpoint(host: host, tls: hasFiles || skipsVerification ? tls : nil)
+  }
+
+  /// Returns the engine that a socket's path, an address or the name of a context stands for.
+  package func endpoint(named text: String) throws(EngineUnreachableError) -> DockerEndpoint {
+    if text.hasPrefix("/") { return try DockerEndpoint(host: "unix://" + text) }
+    return try text.contains(":") ? endpoint(atHost: text) : endpoint(ofContext: text)
+  }
+
+  /// Returns the engine of `docker --host`, for which the environment decides about TLS.
+  private func endpoint(atHost host: String?) throws(EngineUnreachableError) -> DockerEndpoint {
+    let verifies = variable("DOCKER_TLS_VERIFY") != nil
+    guard verifies || variable("DOCKER_TLS") != nil else {
+      return try DockerEndpoint(host: host ?? EngineAddressParser.standard)
+    }
+    let tls = DockerEndpoint.TLSSettings(folder: variable("DOCKER_CERT_PATH") ?? folder, verifiesServer: verifies)
+    return try DockerEndpoint(host: host ?? EngineAddressParser.standardTLS, tls: tls)
+  }
+
+  private func currentContext() throws(EngineUnreachableError) -> String {
+    if variable("DOCKER_HOST") != nil { return "default" }
+    if let name = variable("DOCKER_CONTEXT") { return name }
+    return try readFile("config.json")["currentContext"].string.flatMap { $0.isEmpty ? nil : $0 } ?? "default"
+  }
+
+  /// Returns a variable's value; nil if it is unset or empty.
+  func variable(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
+
+  private var folder: String { variable("DOCKER_CONFIG") ?? (variable("HOME") ?? "") + "/.docker" }
+
+  /// Parses a file of docker's folder; null if it is missing or empty. A damaged one is an error, because ignoring it
+  /// could select another engine.
+  func readFile(_ name: String) throws(EngineUnreachableError) -> JSON {
+    let path = "\(folder)/\(name)"
+    if Files.size(of: path) == 0 { return .null }
+    guard let bytes = try? Files.read(path), let json = try? JSON.parse(DecodedTextFile(bytes).text) else {
+      throw EngineUnreachableError(reason: "\(path) cannot be read as JSON; correct its content or its permissions")
+    }
+    return json
+  }
+}

@@ -1,0 +1,50 @@
+import DockerCLI
+import SimBase
+
+/// Decides what a capture keeps of the value of a variable, flag or label.
+struct SettingAllowList {
+  let addresses: ServiceAddressFinder
+
+  private static let plainValues: Set<String> = [
+    "true", "false", "yes", "no", "on", "off", "0", "1", "master", "slave", "primary", "secondary", "replica", "trust",
+    "single-node", "production", "staging", "development", "debug", "info", "warn", "error",
+  ]
+  /// The last words of names whose value is kept if it is a small number.
+  private static let numberWords: Set<Substring> = [
+    "port", "pgport", "listen", "expect", "replicas", "workers", "timeout", "interval", "sleep", "exit",
+  ]
+  /// Text by which the catalogue of images recognises a clustered store, wherever it stands in a value.
+  private static let clusterFragments: [String] = [
+    "cluster_formation", "cluster_nodes", "bootstrap_expect", "-bootstrap-expect", "patroni", "redis-sentinel",
+    "--replicaof", "--slaveof", "--appendonly yes", "discovery.seed_hosts=", "discovery.zen.ping.unicast.hosts=",
+  ]
+  private static let systemFolders: [String] = ["/run/", "/etc/", "/bin/", "/usr/", "/var/", "/dev/", "/data/"]
+
+  func keptPart(ofVariable variable: String) -> String {
+    let name = String(variable.prefix { $0 != "=" })
+    // A line of a key that was pasted into an env file looks like a variable without a value.
+    let value = String(variable.dropFirst(name.count + 1))
+    let isName = value.allSatisfy { $0 == "=" } ? name == name.uppercased() || name.contains("_") : true
+    guard isName, name.isAlphanumeric(allowing: "_.-:") else { return "" }
+    return name == variable ? name : "\(name)=\(keptPart(ofSetting: name, value: value))"
+  }
+
+  func keptPart(ofSetting key: String, value: String) -> String {
+    if let kept = RoutingAllowList.keptPart(ofSetting: key, value: value) { return kept }
+    let name = SettingName(key)
+    if value.hasPrefix("/run/secrets/"), Self.isSystemPath(value) { return value }
+    if name.suggestsCredential {
+      // `AUTH_SERVICE=http://auth` names a dependency all the same.
+      return value.includes("://") ? addresses.addresses(in: value, acceptsBareNames: false).joined(separator: " ") : ""
+    }
+    if Self.plainValues.contains(value.lowercased()) || Self.isSystemPath(value) { return value }
+    if name.ends(withOneOf: Self.numberWords), UInt16(value.trimmingPrefix(":")) != nil { return value }
+    let found = addresses.addresses(in: value, acceptsBareNames: name.suggestsHost)
+    if found.joined(separator: ",") == value { return value }
+    return (found + Self.clusterFragments.filter(value.includes)).joined(separator: ", ")
+  }
+
+  private static func isSystemPath(_ text: String) -> Bool {
+    systemFolders.contains(where: (text + "/").hasPrefix) && text.isAlphanumeric(allowing: "/._-")
+  }
+}

@@ -1,0 +1,100 @@
+import EngineTypes
+import SimBase
+
+/// A manager's lists of objects, before anything in them is hidden.
+struct SwarmListing {
+  let nodes: [JSON]
+  let services: [JSON]
+  var networks: [JSON]
+  let secrets: [JSON]
+  let configs: [JSON]
+  var tasks: [JSON] = []
+
+  /// Names an object that differs from an earlier listing, such as `service web`; nil if none does.
+  func firstChange(since earlier: SwarmListing) -> String? {
+    let before = earlier.states
+    let after = states
+    let changed = (after.keys + before.keys).first { before[$0]?.state != after[$0]?.state }
+    return changed.flatMap { after[$0] ?? before[$0] }?.name
+  }
+
+  /// What must hold still of each object, by ID. A node's version does not: it rises when a task brings a network there.
+  private var states: SortedMap<String, (name: String, state: JSON)> {
+    var result = SortedMap<String, (name: String, state: JSON)>()
+    func add(_ kind: String, id: JSON, name: JSON, state: JSON) {
+      result[id.text] = ("\(kind) \(name.string ?? "")", state)
+    }
+    for node in nodes {
+      add(
+        "node", id: node["ID"], name: node["Description"]["Hostname"], state: [node["Spec"], node["Status"]["State"]])
+    }
+    for network in networks where network["Scope"] == "swarm" {
+      add("network", id: network["Id"], name: network["Name"], state: true)
+    }
+    for (kind, objects) in [("service", services), ("secret", secrets), ("config", configs)] {
+      for object in objects {
+        add(kind, id: object["ID"], name: object["Spec"]["Name"], state: [object["Version"], object["Spec"]])
+      }
+    }
+    return result
+  }
+
+  /// The tasks that are meant to run, and the last ended task of each slot that has no running one. Those of removed
+  /// services and nodes, and of a job's earlier runs, are left out.
+  var currentTasks: [JSON] {
+    let iterations = SortedMap(services.map { ($0["ID"].text, $0["JobStatus"]["JobIteration"]["Index"].int ?? 0) })
+    let nodeIDs = Set(nodes.map { $0["ID"].string } + [nil, ""])
+    var slots = SortedMap<String, [JSON]>()
+    for task in tasks where task["DesiredState"] != "remove" && nodeIDs.contains(task["NodeID"].string) {
+      guard iterations[task["ServiceID"].text] == task["JobIteration"]["Index"].int ?? 0 else { continue }
+      let slot = task["Slot"].isNull ? task["NodeID"] : task["Slot"]
+      slots[task["ServiceID"].text + slot.text, default: []].append(task)
+    }
+    return slots.values.flatMap { history -> [JSON] in
+      let wanted = history.filter { $0["DesiredState"] != "shutdown" }
+      if wanted.contains(where: { $0["Status"]["State"] == "running" }) { return wanted }
+      let ended = history.filter { $0["DesiredState"] == "shutdown" }
+      return wanted + ended.sorted { $0["CreatedAt"].text < $1["CreatedAt"].text }.suffix(1)
+    }
+  }
+
+  /// Describes a network from a task that is attached to it; nil if there is no such task.
+  func networkOfTasks(id: String) -> JSON? {
+    let attached = tasks.lazy.flatMap { $0["NetworksAttachments"].array ?? [] }.map { $0["Network"] }
+    guard let network = attached.first(where: { $0["ID"].string == id }) else { return nil }
+    return ["Name": network["Spec"]["Name"], "Scope": "swarm", "Driver": network["DriverState"]["Name"]]
+  }
+
+  /// Returns a line for each thing that the manager could not tell, or that the capture leaves out.
+  func blindSpots(images: [JSON], includesConfigs: Bool) -> [String] {
+    var lines: [String] = [
+      "The nodes' volumes and files, and containers that belong to no service.",
+      "The real use of CPU and memory, and how long programs take to start.",
+    ]
+    func addLine(_ text: String, naming objects: [JSON]) {
+      let names = Set(objects.compactMap(\.string)).sorted()
+      let rest = names.count > 5 ? " and \(names.count - 5) more" : ""
+      if !names.isEmpty { lines.append("\(text): \(names.prefix(5).joined(separator: ", "))\(rest).") }
+    }
+    if !secrets.isEmpty { lines.append("The content of secrets.") }
+    if !configs.isEmpty, !includesConfigs {
+      lines.append("The content of configs, such as a proxy's routes; `capture --with-configs` adds it.")
+    }
+    addLine(
+      "The ports and health checks of images that the manager lacks",
+      naming: images.filter { $0["config"].isNull }.map { $0["reference"] })
+    addLine(
+      "What still runs on nodes that are down",
+      naming: nodes.filter { $0["Status"]["State"] != "ready" }.map { $0["Description"]["Hostname"] })
+    let unfinished: [JSON] = ["updating", "paused", "rollback_started", "rollback_paused"]
+    addLine(
+      "The earlier spec of services whose update is unfinished",
+      naming: services.filter { unfinished.contains($0["UpdateStatus"]["State"]) }.map { $0["Spec"]["Name"] })
+    let failed = tasks.filter { ["failed", "rejected"].contains($0["Status"]["State"].string) }
+    let failedIDs = Set(failed.map { $0["ServiceID"].string })
+    addLine(
+      "Why tasks of these services have failed",
+      naming: services.filter { failedIDs.contains($0["ID"].string) }.map { $0["Spec"]["Name"] })
+    return lines
+  }
+}
