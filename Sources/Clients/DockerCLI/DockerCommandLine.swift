@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 
 /// The built-in `docker` command. Its output matches the real CLI's byte for byte, against any engine.
@@ -6,12 +7,9 @@ import SimBase
 /// in cobra and flags are parsed as in pflag. The command then calls the engine through the host's client.
 ///
 /// **Differs from Docker:** plugins are passed in by the caller, not loaded from disk; no SSH connections; dates are
-/// shown in UTC.
+/// shown in UTC; its version follows the engine's.
 /// Source: docker/cli 28.5 `cmd/docker/docker.go`.
 public enum DockerCommandLine {
-  /// The CLI version that the command reports.
-  static let version = "28.5.2"
-
   /// Runs a command line, given without the program name, and returns its exit status. `plugins` adds commands such as
   /// `compose`.
   public static func run(_ arguments: [String], in host: any CLIHost, plugins: [DockerCLIPlugin] = []) -> Int32 {
@@ -41,9 +39,6 @@ public enum DockerCommandLine {
     guard case .parsed(let flags, let rest) = outcome else {
       return try printRootHelp(outcome, host: host, plugins: plugins)
     }
-    if flags.boolValue("version"), rest.isEmpty {
-      return write("Docker version \(version), build ecc6942\n", to: .output, host: host)
-    }
     let level = flags.stringValue("log-level")
     guard ["panic", "fatal", "error", "warn", "warning", "info", "debug", "trace"].contains(level) else {
       throw CLIError("Unable to parse logging level: \(level)")
@@ -60,12 +55,19 @@ public enum DockerCommandLine {
       isDebug: flags.boolValue("debug"), tls: TLSOptions(flags, in: host))
     let session = CLISession(host: host, globals: globals, plugins: plugins)
     guard let first = rest.first else {
+      if flags.boolValue("version") {
+        // Without an engine, the default release is reported.
+        try? session.validateEngineAddressAndTLS()
+        return session.print("Docker version \(session.release.number), build \(session.release.cliCommit)")
+      }
       return write(DockerCommandTree.rootHelpText(in: session), to: .error, host: host)
     }
     if let notice = try DockerCommandTree.legacyBuilderWarning(for: rest, host: host) { session.printError(notice) }
     if first == "help" { return try printHelp(forCommandPath: Array(rest.dropFirst()), in: session) }
     let plugin = plugins.first { $0.name == first }
-    guard let command = root.subcommand(first) ?? plugin.map({ CLICommand(use: $0.name, short: $0.summary) }) else {
+    guard let command = root.subcommand(first) ?? plugin.map({ CLICommand(use: $0.name, short: $0.summary) }),
+      session.hasCommand(named: first)
+    else {
       throw CLIError("docker: unknown command: docker \(first)\n\nRun 'docker --help' for more information")
     }
     // A missing context is reported before anything else, except by `docker context` itself.
@@ -118,6 +120,7 @@ public enum DockerCommandLine {
     let outcome: CommandLineParser.ParseResult
     do throws(FlagError) {
       outcome = try parser.parse(commandLine)
+      if case .parsed(let flags, _) = outcome { try session.checkReleaseAccepts(flags, of: command) }
     } catch {
       throw CLIError("\(error.reason)\n\n\(usage)\n\nRun '\(path) --help' for more information", status: 125)
     }
@@ -142,6 +145,7 @@ public enum DockerCommandLine {
     if let (message, hint) = command.arity.errorMessage(forArgumentCount: arguments.count) {
       throw CLIError("docker: '\(path)' \(message)\n\n\(usage)\n\n\(hint) '\(path) --help' for more information")
     }
+    try session.checkAPIVersionAccepts(flags, of: command)
     try body(CommandInvocation(session: session, flags: flags, arguments: arguments, path: path, command: command))
   }
 

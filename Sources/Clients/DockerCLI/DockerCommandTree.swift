@@ -87,7 +87,7 @@ enum DockerCommandTree {
     // An asterisk marks a plugin command.
     let plugins = session.plugins.map { CLICommand(use: $0.name + "*", short: $0.summary) }
     func formatHelpSection(title: String, commands all: [CLICommand]) -> String {
-      let commands = all.filter { $0.isShownInHelp(for: standing) }
+      let commands = all.filter { $0.isShownInHelp(for: standing) && session.hasCommand(named: $0.name) }
       return commands.isEmpty
         ? "" : "\n\(title):\n" + commands.map { "  \($0.name.padded(to: column)) \($0.short)\n" }.joined()
     }

@@ -1,3 +1,5 @@
+import SimBase
+
 /// The table of differences between the simulated Docker versions. Other code reads it instead of comparing versions.
 ///
 /// The shape of a request or response follows the client's ``APIVersion``, as it does in Docker.
@@ -25,12 +27,18 @@ public final class EngineRelease: Sendable {
   public let reportsPullErrorInTask: Bool
   /// Whether a worker gives its containers the swap options of their service.
   public let appliesServiceSwapOptions: Bool
-  /// A container's `ulimit -n`.
-  public let openFileLimit: Int
+  /// A container's `ulimit -n`; nil if it is the machine's.
+  public let containerFileLimit: (soft: Int64, hard: Int64)?
   /// Whether `docker image ls` prints the columns IMAGE, ID, DISK USAGE, CONTENT SIZE and EXTRA.
   public let cliListsImagesByName: Bool
   /// Whether the CLI has `docker trust`.
   public let cliHasContentTrust: Bool
+  /// Whether `docker ps --format` knows `.HealthStatus`.
+  public let cliHasHealthStatus: Bool
+  /// Whether `--mount` takes `bind-create-src`, and no longer `bind-nonrecursive`.
+  public let cliCreatesBindSources: Bool
+  /// The flags that the CLI has newly deprecated, with the end of the notice.
+  public let cliDeprecatedFlags: SortedMap<String, String>
 
   fileprivate init(_ version: EngineVersion) {
     func row<Value>(v28: Value, v29: Value) -> Value {
@@ -61,10 +69,20 @@ public final class EngineRelease: Sendable {
     reportsPullErrorInTask = row(v28: false, v29: true)
     appliesServiceSwapOptions = row(v28: false, v29: true)
     // Source: the release notes of Docker Engine 29.0.0; containerd's unit no longer raises systemd's limit.
-    openFileLimit = row(v28: 1_048_576, v29: 1_024)
+    containerFileLimit = row(v28: nil, v29: (soft: 1_024, hard: 524_288))
     // Source: docker/cli `cli/command/image/list.go`, `cli/command/commands/commands.go`.
     cliListsImagesByName = row(v28: false, v29: true)
     cliHasContentTrust = row(v28: true, v29: false)
+    // Source: docker/cli `cli/command/formatter/container.go`, `opts/mount.go`, `cli/command/container`.
+    cliHasHealthStatus = row(v28: false, v29: true)
+    cliCreatesBindSources = row(v28: false, v29: true)
+    cliDeprecatedFlags = row(
+      v28: [:],
+      v29: [
+        "disable-content-trust": "support for docker content trust was removed",
+        "kernel-memory": "and no longer supported by the kernel",
+        "pause": "and enabled by default. Use --no-pause to disable pausing during commit.",
+      ])
   }
 }
 

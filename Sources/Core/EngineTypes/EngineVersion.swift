@@ -5,6 +5,7 @@ public enum EngineVersion: String, Sendable, CaseIterable, Comparable, CustomStr
 
   /// The version of a node for which none is chosen.
   public static let `default`: EngineVersion = .v28
+  public static let newest: EngineVersion = .v29
 
   /// The major and minor version: `29.7`.
   public var description: String { rawValue }

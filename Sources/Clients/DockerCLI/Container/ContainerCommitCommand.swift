@@ -12,6 +12,7 @@ package enum ContainerCommitCommand {
       CLIOption("change", "c", .list, "Apply Dockerfile instruction to the created image"),
       CLIOption("message", "m", "Commit message"),
       CLIOption("pause", "p", .bool, default: "true", "Pause container during commit"),
+      CLIOption("no-pause", nil, .bool, "Disable pausing container during commit").since(apiVersion: "1.52"),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
@@ -27,7 +28,10 @@ package enum ContainerCommitCommand {
       query["repo"] = reference.familiarName
       query["tag"] = reference.tag
     }
-    if !call.flags.boolValue("pause") { query["pause"] = "0" }
+    if call.flags.isSet("pause"), call.flags.isSet("no-pause") {
+      throw CLIError("conflicting options: --no-pause and --pause cannot be used together")
+    }
+    if !call.flags.boolValue("pause") || call.flags.boolValue("no-pause") { query["pause"] = "0" }
     query.append("changes", values: call.flags.allValues("change"))
     let answer = try call.session.daemonClient().post("/commit", query: query)
     call.session.print(answer["Id"].string ?? "")

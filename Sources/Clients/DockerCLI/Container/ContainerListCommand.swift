@@ -45,14 +45,14 @@ package enum ContainerListCommand {
     let count = flags.boolValue("latest") && flags.intValue("last") == -1 ? 1 : flags.intValue("last")
     if flags.boolValue("all") { query["all"] = "1" }
     if count > 0 { query["limit"] = String(count) }
-    let asksForSize = try templateUsesSize(format) && !isQuiet && !flags.isSet("size")
+    let asksForSize = try templateUsesSize(format, in: call.session) && !isQuiet && !flags.isSet("size")
     if flags.boolValue("size") || asksForSize { query["size"] = "1" }
     if isQuiet, format != "raw" { format = "" }
     let containers = try call.session.daemonClient().get("/containers/json", query: query).array ?? []
     let isTruncated = !flags.boolValue("no-trunc")
-    let now = call.session.now
-    let rows = containers.map { makeTableRow($0, isTruncated: isTruncated, now: now) }
+    let rows = containers.map { makeTableRow($0, isTruncated: isTruncated, in: call.session) }
     var listing = listing
+    if call.session.release.cliHasHealthStatus { listing.headers.append(("HealthStatus", "HEALTH STATUS")) }
     if flags.boolValue("size") {
       listing.table += "\t{{.Size}}"
       listing.raw?.append("size: {{.Size}}\n")
@@ -62,7 +62,7 @@ package enum ContainerListCommand {
 
   /// Returns whether a `--format` template uses the container's size, which the engine computes only on request. It
   /// finds out by running the template on an empty row, and throws if the template is invalid.
-  private static func templateUsesSize(_ format: String) throws(CLIError) -> Bool {
+  private static func templateUsesSize(_ format: String, in session: CLISession) throws(CLIError) -> Bool {
     if format.isEmpty { return false }
     let template: Template
     do throws(TemplateError) {
@@ -72,12 +72,24 @@ package enum ContainerListCommand {
     }
     do throws(TemplateError) {
       _ = try template.execute(
-        on: .object(makeTableRow(.object([]), isTruncated: true, now: Timestamp(unixNanoseconds: 0))))
+        on: .object(makeTableRow(.object([]), isTruncated: true, in: session)))
     } catch {
       throw CLIError("failed to execute template: \(error.message)")
     }
     // A row printed as JSON includes the size.
     return format.includes(".Size") || format.includes("json .}}")
+  }
+
+  /// Returns the table row for a container, with the fields of the session's release.
+  private static func makeTableRow(_ container: JSON, isTruncated: Bool, in session: CLISession) -> TableRow {
+    var row = makeTableRow(container, isTruncated: isTruncated, now: session.now)
+    guard session.release.cliHasHealthStatus else { return row }
+    // Before API 1.52, the health is only in the status text.
+    let status: String = container["Status"].string ?? ""
+    let health: String? =
+      container["Health"]["Status"].string ?? ["unhealthy", "healthy", "starting"].first { status.hasSuffix($0 + ")") }
+    row.fields.append(TableRow.Field(name: "HealthStatus", value: .string(health ?? "")))
+    return row
   }
 
   /// Returns the table row for a container, as shown by `docker ps` and `docker system df -v`.

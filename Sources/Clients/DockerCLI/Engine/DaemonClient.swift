@@ -6,16 +6,15 @@ import SimBase
 /// Every command begins with `HEAD /_ping`, which negotiates the API version.
 /// Source: docker/docker `client/request.go`, `client/client.go`, `client/ping.go`.
 package final class DaemonClient {
-  /// The newest API version that this CLI supports.
-  package static let newestVersion = "1.51"
-
   package let address: String?
   /// Whether the connection uses TLS.
   private let usesTLS: Bool
   private var client: (any EngineClient)?
   private var unreachable: EngineUnreachableError?
   /// The negotiated API version.
-  package private(set) var version = DaemonClient.newestVersion
+  package private(set) var version: String = APIVersion.newest.description
+  /// The release that the CLI imitates: the oldest one that knows the engine's API, or else the newest.
+  private(set) var release: EngineRelease = EngineVersion.default.release
   /// The engine's swarm status from the ping; nil if the engine did not report it or is unreachable.
   package private(set) var swarmStatus: EngineSwarmStatus?
 
@@ -30,6 +29,10 @@ package final class DaemonClient {
       self.client = client
       let answer = try client.send(EngineRequest("HEAD", "/_ping"))
       swarmStatus = answer.header("Swarm").map { EngineSwarmStatus(header: $0) }
+      if let theirs = answer.header("Api-Version"), theirs != version {
+        release = (EngineVersion.allCases.first { $0.release.newestAPI >= APIVersion(theirs) } ?? .newest).release
+        version = release.newestAPI.description
+      }
       if let fixed = host.environmentVariable("DOCKER_API_VERSION"), !fixed.isEmpty {
         version = fixed.hasPrefix("v") ? String(fixed.dropFirst()) : fixed
       } else if let theirs = answer.header("Api-Version"), naturallyPrecedes(theirs, version) {
@@ -40,6 +43,9 @@ package final class DaemonClient {
       unreachable = error
     }
   }
+
+  /// Whether the engine answered the ping.
+  var isReachable: Bool { unreachable == nil }
 
   /// The current time on the engine's clock.
   package var now: Timestamp { client?.now ?? Timestamp(unixNanoseconds: 0) }

@@ -47,6 +47,7 @@ private let commonStructs = """
   swarm.ResourceRequirements
     Limits *swarm.Limit?
     Reservations *swarm.Resources?
+    SwapBytes MemorySwappiness *int64?
   events.Actor
     ID string
     Attributes map:string

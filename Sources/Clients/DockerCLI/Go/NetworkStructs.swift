@@ -45,6 +45,12 @@ let networkStructs = """
     ConfigFrom *network.ConfigReference
     Options Labels map:string
     Name string
+  network.SubnetStatus
+    IPsInUse DynamicIPsAvailable uint
+  network.IPAMStatus
+    Subnets map:network.SubnetStatus?
+  network.Status
+    IPAM network.IPAMStatus
   network.Inspect
     Name ID=Id string
     Created time
@@ -58,4 +64,5 @@ let networkStructs = """
     Options Labels map:string
     Peers []network.PeerInfo?
     Services map:network.ServiceInfo?
+    Status *network.Status?
   """

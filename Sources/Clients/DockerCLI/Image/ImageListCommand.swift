@@ -4,7 +4,7 @@ import SimBase
 /// `docker images`: lists the node's images, one row per tag.
 ///
 /// Source: docker/cli `cli/command/image/list.go`, `cli/command/formatter/image.go`. **Differs from Docker:** `--tree`
-/// is accepted but has no effect.
+/// has no effect in version 28.
 enum ImageListCommand {
   static let command = CLICommand(
     use: "ls [OPTIONS] [REPOSITORY[:TAG]]", short: "List images",
@@ -33,7 +33,36 @@ enum ImageListCommand {
     if let name = call.arguments.first { filters.add(key: "reference", value: name) }
     var query = filters.query
     if call.flags.boolValue("all") { query["all"] = "1" }
-    let images = try call.session.daemonClient().get("/images/json", query: query).array ?? []
+    let listsByName = call.session.release.cliListsImagesByName
+    let isTree = listsByName ? try allowsTree(call) : false
+    if isTree { query["manifests"] = "1" }
+    var images = try call.session.daemonClient().get("/images/json", query: query).array ?? []
+    if listsByName, !call.flags.boolValue("all"), !filters.contains("dangling") {
+      images.removeAll { ($0["RepoTags"].array ?? []).isEmpty }
+    }
+    if isTree {
+      call.session.write(ImageTreeFormatter(images: images, showsPlatforms: call.flags.boolValue("tree")).text)
+    } else {
+      call.session.write(try formatTable(of: images, for: call))
+    }
+    if images.isEmpty, let name = call.arguments.first, isDockerImageSubcommand(name) {
+      call.session.printError(
+        "\nNo images found matching \(name.goQuoted): did you mean \"docker image \(name)\"?")
+    }
+  }
+
+  /// Returns whether no flag or setting asks for the older table. Throws if such a flag comes with `--tree`.
+  private static func allowsTree(_ call: CommandInvocation) throws(CLIError) -> Bool {
+    var tableFlags: [String] = ["quiet", "no-trunc", "digests"].filter(call.flags.boolValue)
+    if !call.flags.stringValue("format").isEmpty { tableFlags.append("format") }
+    guard call.flags.boolValue("tree") else {
+      return tableFlags.isEmpty && (call.session.settings["imagesFormat"].string ?? "").isEmpty
+    }
+    guard let flag = tableFlags.first else { return true }
+    throw CLIError("--\(flag == "digests" ? "show-digest" : flag) is not yet supported with --tree")
+  }
+
+  private static func formatTable(of images: [JSON], for call: CommandInvocation) throws(CLIError) -> String {
     let format = call.listOutputFormat(configKey: "imagesFormat")
     let showsDigest = call.flags.boolValue("digests") || format.includes("{{.Digest}}")
     let now = call.session.now
@@ -44,11 +73,7 @@ enum ImageListCommand {
       listing.table = "{{.Repository}}\t{{.Tag}}\t{{.Digest}}\t{{.ID}}\t{{.CreatedSince}}\t{{.Size}}"
       listing.raw = listing.raw?.replacing("image_id", with: "digest: {{.Digest}}\nimage_id")
     }
-    call.session.write(try listing.formatRows(rows, format: format, quiet: call.flags.boolValue("quiet")))
-    if images.isEmpty, let name = call.arguments.first, isDockerImageSubcommand(name) {
-      call.session.printError(
-        "\nNo images found matching \(name.goQuoted): did you mean \"docker image \(name)\"?")
-    }
+    return try listing.formatRows(rows, format: format, quiet: call.flags.boolValue("quiet"))
   }
 
   private static func isDockerImageSubcommand(_ name: String) -> Bool {

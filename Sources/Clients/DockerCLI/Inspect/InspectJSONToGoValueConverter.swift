@@ -35,6 +35,9 @@ enum InspectJSONToGoValueConverter {
       ("ExposedPorts", .map(.any, nil)), ("Healthcheck", nothing), ("StopSignal", .string("")),
       ("StopTimeout", nothing),
       ("Shell", .slice(.string, nil)), ("ArgsEscaped", .bool(false)), ("NetworkDisabled", .bool(false)),
+      ("Cmd", .slice(.string, nil)), ("Entrypoint", .slice(.string, nil)), ("Env", .slice(.string, nil)),
+      ("OnBuild", .slice(.string, nil)), ("Labels", .map(.string, nil)), ("Volumes", .map(.any, nil)),
+      ("User", .string("")), ("WorkingDir", .string("")),
     ],
     "HostConfig": [
       ("Init", nothing), ("Mounts", .slice(.any, nil)), ("Tmpfs", .map(.string, nil)), ("Sysctls", .map(.string, nil)),
@@ -44,6 +47,7 @@ enum InspectJSONToGoValueConverter {
       ("Nodes", .int(0)), ("Managers", .int(0)), ("Warnings", .stringSlice([String]?.none)),
       ("Cluster", .pointer(.structure(GoStruct(name: "swarm.ClusterInfo", fields: [])), nil)),
     ],
+    "image.InspectResponse": [("Author", .string("")), ("Comment", .string(""))],
     "system.dockerInfo": [("ProductLicense", .string("")), ("ServerErrors", .stringSlice([String]?.none))],
   ]
   private static let nothing = GoValue.pointer(.any, nil)

@@ -24,6 +24,9 @@ enum ServiceCreateAndUpdateFlags {
       CLIOption("reserve-cpu", nil, .cpus, "Reserve CPUs"), CLIOption("reserve-memory", nil, .bytes, "Reserve Memory"),
       CLIOption(
         "limit-pids", nil, .int, default: "0", "Limit maximum number of processes (default 0 = unlimited)"),
+      CLIOption("memory-swap", nil, .swapBytes, "Swap Bytes (-1 for unlimited)").since(apiVersion: "1.52"),
+      CLIOption("memory-swappiness", nil, .int, default: "-1", "Tune memory swappiness (0-100), -1 to reset to default")
+        .since(apiVersion: "1.52"),
       CLIOption(
         "stop-grace-period", nil, .duration,
         appendingDefaultToHelpText("Time to wait before force killing a container (ns|us|ms|s|m|h)", "10s")),

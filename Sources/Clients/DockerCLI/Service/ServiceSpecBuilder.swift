@@ -20,6 +20,7 @@ struct ServiceSpecBuilder {
     task["ContainerSpec"] = try makeContainerSpec()
     task["Resources"]["Limits"] = makeResourceLimits()
     task["Resources"]["Reservations"] = try makeResourceReservations()
+    ServiceSpecFlagConverter.applySwapFlags(flags, to: &task)
     if let policy = ServiceSpecFlagConverter.makeRestartPolicy(flags, startingFrom: nil) {
       task["RestartPolicy"] = policy
     }

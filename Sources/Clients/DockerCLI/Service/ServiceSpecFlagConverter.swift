@@ -5,6 +5,16 @@ import SimBase
 ///
 /// Source: docker/cli `cli/command/service/opts.go`, `parse.go`.
 enum ServiceSpecFlagConverter {
+  /// Sets the swap options of a task spec from the flags that are given.
+  static func applySwapFlags(_ flags: ParsedFlags, to task: inout GoValue) {
+    if let text = flags.valueIfGiven("memory-swap") {
+      task["Resources"]["SwapBytes"] = .int(text == "-1" ? -1 : flags.byteSizeValue("memory-swap"))
+    }
+    if flags.isSet("memory-swappiness") {
+      task["Resources"]["MemorySwappiness"] = .int(flags.intValue("memory-swappiness"))
+    }
+  }
+
   /// Returns `current` with the `--restart-*` flags applied, or nil if none of them is set.
   static func makeRestartPolicy(_ flags: ParsedFlags, startingFrom current: GoValue?) -> GoValue? {
     guard flags.isAnySet("restart-condition", "restart-delay", "restart-max-attempts", "restart-window") else {

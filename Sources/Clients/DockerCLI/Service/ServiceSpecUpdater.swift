@@ -82,6 +82,7 @@ struct ServiceSpecUpdater {
       task["Resources"]["Limits"]["MemoryBytes"] = .int(flags.byteSizeValue("limit-memory"))
     }
     if flags.isSet("limit-pids") { task["Resources"]["Limits"]["Pids"] = .int(flags.intValue("limit-pids")) }
+    ServiceSpecFlagConverter.applySwapFlags(flags, to: &task)
     if flags.isSet("reserve-cpu") {
       task["Resources"]["Reservations"]["NanoCPUs"] = parseNanoCPUs(fromFlag: "reserve-cpu")
     }

@@ -16,7 +16,8 @@ enum SystemInfoCommand {
     do throws(CLIError) { info = try call.session.daemonClient().get("/info") } catch { failure = error }
     if !format.isEmpty { return try printFormattedInfo(info, format: format, serverError: failure, in: call.session) }
     var text = DockerInfoServerFormatter(info: info)
-    call.session.write("Client:\n Version:    \(DockerCommandLine.version)\n Context:    \(call.session.contextName)\n")
+    call.session.write(
+      "Client:\n Version:    \(call.session.release.number)\n Context:    \(call.session.contextName)\n")
     call.session.write(" Debug Mode: \(call.session.globals.isDebug)\n")
     if !call.session.plugins.isEmpty { call.session.write(" Plugins:\n") }
     for plugin in call.session.plugins {
@@ -33,11 +34,14 @@ enum SystemInfoCommand {
   ) throws(CLIError) {
     var fields = info.fields ?? []
     if let failure { fields.append(.init("ServerErrors", [.string(failure.message)])) }
+    let release = session.release
+    let architecture = MachineArchitecture(name: info["Architecture"].string ?? "") ?? .default
     let client: JSON = [
-      "Debug": .bool(session.globals.isDebug), "Version": .string(DockerCommandLine.version),
-      "DefaultAPIVersion": .string(DaemonClient.newestVersion),
-      "GitCommit": "ecc6942", "GoVersion": "go1.24.9", "Os": "linux", "Arch": "amd64",
-      "BuildTime": "Wed Nov  5 14:43:33 2025",
+      "Debug": .bool(session.globals.isDebug), "Version": .string(release.number),
+      "DefaultAPIVersion": .string(release.newestAPI.description),
+      "GitCommit": .string(release.cliCommit), "GoVersion": .string(release.goVersion), "Os": "linux",
+      "Arch": .string(architecture.rawValue),
+      "BuildTime": .string(release.cliBuildTime),
       "Context": .string(session.contextName), "Plugins": [], "Warnings": .null,
     ]
     fields.append(.init("ClientInfo", client))

@@ -9,24 +9,23 @@ enum SystemVersionCommand {
     use: "version [OPTIONS]", short: "Show the Docker version information",
     options: [InspectOutputPrinter.formatOption], run: run)
 
-  private static let goVersion = "go1.24.9"
-  private static let commit = "ecc6942"
-  private static let built = "Wed Nov  5 14:43:33 2025"
-
   private static func run(_ call: CommandInvocation) throws(CLIError) {
     let engine = call.session.daemonClient()
     var server: JSON?
     var failure: CLIError?
     do throws(CLIError) { server = try engine.get("/version") } catch { failure = error }
+    let architecture: String = server?["Arch"].string ?? MachineArchitecture.default.rawValue
     let format = call.flags.stringValue("format")
     if format.isEmpty {
-      call.session.write(TabWriter(minimum: 20, padding: 1).alignTabSeparatedColumns(formatClientSection(call.session)))
+      call.session.write(
+        TabWriter(minimum: 20, padding: 1).alignTabSeparatedColumns(
+          formatClientSection(call.session, architecture: architecture)))
       if let server {
         call.session.write(TabWriter(minimum: 20, padding: 1).alignTabSeparatedColumns(formatServerSection(server)))
       }
     } else {
       let document = JSON.object([
-        .init("Client", clientVersionJSON(call.session)),
+        .init("Client", clientVersionJSON(call.session, architecture: architecture)),
         .init("Server", server.map(formatBuildTimesOfComponents) ?? .null),
       ])
       do throws(CLIError) {
@@ -54,21 +53,25 @@ enum SystemVersionCommand {
     do throws(TemplateError) { return try template.execute(on: value) + "\n" } catch { throw CLIError(error.message) }
   }
 
-  private static func clientVersionJSON(_ session: CLISession) -> JSON {
-    [
-      "Version": .string(DockerCommandLine.version), "ApiVersion": .string(session.daemonClient().version),
-      "DefaultAPIVersion": .string(DaemonClient.newestVersion), "GitCommit": .string(commit),
-      "GoVersion": .string(goVersion),
-      "Os": "linux", "Arch": "amd64", "BuildTime": .string(built), "Context": .string(session.contextName),
+  private static func clientVersionJSON(_ session: CLISession, architecture: String) -> JSON {
+    let release = session.release
+    return [
+      "Version": .string(release.number), "ApiVersion": .string(session.daemonClient().version),
+      "DefaultAPIVersion": .string(release.newestAPI.description), "GitCommit": .string(release.cliCommit),
+      "GoVersion": .string(release.goVersion),
+      "Os": "linux", "Arch": .string(architecture), "BuildTime": .string(release.cliBuildTime),
+      "Context": .string(session.contextName),
     ]
   }
 
-  private static func formatClientSection(_ session: CLISession) -> String {
+  private static func formatClientSection(_ session: CLISession, architecture: String) -> String {
     let version = session.daemonClient().version
-    let note = version == DaemonClient.newestVersion ? "" : " (downgraded from \(DaemonClient.newestVersion))"
+    let release = session.release
+    let note = version == release.newestAPI.description ? "" : " (downgraded from \(release.newestAPI))"
     return
-      "Client:\n Version:\t\(DockerCommandLine.version)\n API version:\t\(version)\(note)\n Go version:\t\(goVersion)\n"
-      + " Git commit:\t\(commit)\n Built:\t\(built)\n OS/Arch:\tlinux/amd64\n Context:\t\(session.contextName)\n"
+      "Client:\n Version:\t\(release.number)\n API version:\t\(version)\(note)\n Go version:\t\(release.goVersion)\n"
+      + " Git commit:\t\(release.cliCommit)\n Built:\t\(release.cliBuildTime)\n"
+      + " OS/Arch:\tlinux/\(architecture)\n Context:\t\(session.contextName)\n"
   }
 
   private static func formatServerSection(_ server: JSON) -> String {

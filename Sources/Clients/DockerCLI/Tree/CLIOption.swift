@@ -41,6 +41,8 @@ package struct CLIOption: Sendable {
   package var requiredRole: EngineSwarmStatus.RequiredSwarmRole?
   /// The deprecation notice to print whenever the flag is given.
   package var deprecation: String?
+  /// The API version that came with the flag, if a simulated release lacks it.
+  var firstAPIVersion: APIVersion?
 
   package init(
     _ name: String, _ short: Character?, _ kind: ValueKind, default initial: String = "",
@@ -66,6 +68,13 @@ package struct CLIOption: Sendable {
   package func asAlias(for name: String) -> CLIOption {
     var option = self
     option.aliasedFlagName = name
+    return option
+  }
+
+  /// Returns a copy of this flag that exists only from an API version on.
+  func since(apiVersion: String) -> CLIOption {
+    var option = self
+    option.firstAPIVersion = APIVersion(apiVersion)
     return option
   }
 

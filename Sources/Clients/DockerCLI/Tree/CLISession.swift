@@ -112,7 +112,10 @@ package final class CLISession {
 
   /// Returns a command's `--help` text, omitting what the engine does not support.
   package func helpText(for command: CLICommand, path: String) -> String {
-    HelpTextFormatter(path: path, command: command, swarmStatus: daemonClient().swarmStatus, width: helpWidth).text
+    var command = command
+    command.options = command.options.filter(showsInHelp)
+    return HelpTextFormatter(path: path, command: command, swarmStatus: daemonClient().swarmStatus, width: helpWidth)
+      .text
   }
 
   /// Validates the engine address and loads the TLS certificates. Throws if either is invalid or missing.

@@ -17,6 +17,9 @@ package struct ParsedFlags: Sendable {
   /// Whether the flag was given, whatever its value.
   package func isSet(_ name: String) -> Bool { given[declaredOption(name).name] != nil }
 
+  /// Returns whether a flag was given, without looking up its declaration.
+  func isGiven(_ option: CLIOption) -> Bool { given[option.name] != nil }
+
   /// Returns whether any of the named flags was given.
   package func isAnySet(_ names: String...) -> Bool { names.contains { isSet($0) } }
 

@@ -37,7 +37,24 @@ enum MountFlagParser {
     return mount
   }
 
-  private static let switches: Set<String> = ["readonly", "ro", "volume-nocopy", "bind-nonrecursive"]
+  /// Returns why a release refuses a value that another release takes; nil if it takes the value too.
+  static func reasonToRefuse(_ text: String, in release: EngineRelease) -> String? {
+    for field in (try? parseCSVFields(text)) ?? [] {
+      let key: String = field.prefix { $0 != "=" }.lowercased()
+      if key == "bind-nonrecursive", release.cliCreatesBindSources {
+        return "bind-nonrecursive is deprecated, use bind-recursive=disabled instead"
+      }
+      if key == "bind-create-src", !release.cliCreatesBindSources {
+        return field.contains("=")
+          ? "unexpected key '\(key)' in '\(field)'" : "invalid field '\(field)' must be a key=value pair"
+      }
+    }
+    return nil
+  }
+
+  private static let switches: Set<String> = [
+    "readonly", "ro", "volume-nocopy", "bind-nonrecursive", "bind-create-src",
+  ]
 
   private static func applyMountOption(
     key: String, value: String, fieldText field: String, to mount: inout GoValue, host: any CLIHost
@@ -52,6 +69,7 @@ enum MountFlagParser {
     case "consistency": mount["Consistency"] = .string(value.lowercased())
     case "bind-propagation": mount["BindOptions"]["Propagation"] = .string(value.lowercased())
     case "bind-nonrecursive": mount["BindOptions"]["NonRecursive"] = .bool(try parseBool(value, key: key))
+    case "bind-create-src": mount["BindOptions"]["CreateMountpoint"] = .bool(try parseBool(value, key: key))
     case "bind-recursive":
       switch value {
       case "enabled": break
