@@ -42,7 +42,9 @@ struct SwarmlabCommand: ParsableCommand {
           OpenShellCommand.self, ShellEnvCommand.self, CreateNodeContextCommand.self, NodeExecCommand.self,
           BuiltInDockerCommand.self, DockerdCommand.self,
         ]),
-      CommandGroup(name: "Copies", subcommands: [ForkLabCommand.self, DiffLabsCommand.self, SaveLabCommand.self]),
+      CommandGroup(
+        name: "Copies",
+        subcommands: [ForkLabCommand.self, DiffLabsCommand.self, SaveLabCommand.self, CaptureSwarmCommand.self]),
       CommandGroup(name: "Dashboard", subcommands: [DashboardCommand.self, HistoryReportCommand.self]),
       CommandGroup(name: "Lab files", subcommands: [LabFilesCommand.self]),
       CommandGroup(name: "Teaching", subcommands: [ClassroomCommand.self]),
