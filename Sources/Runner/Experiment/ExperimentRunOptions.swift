@@ -7,12 +7,9 @@ import SimBase
 
 /// The options and logic of `swarmlab experiment`, shared by the terminal, lab files and the dashboard.
 package struct ExperimentRunOptions: ParsableArguments {
-  enum ReportFormat: String, CaseIterable, ExpressibleByArgument {
-    case summary, table, markdown
-  }
-
   @OptionGroup package var options: ExperimentDefinitionOptions
-  @ArgumentParser.Option(parsing: .unconditional, help: "The number of seeds. (default: 10, or 1 with --backend)")
+  @ArgumentParser.Option(
+    parsing: .unconditional, help: "The number of seeds. (default: 10, or 1 with --backend or real containers)")
   var seeds: Int?
   @ArgumentParser.Option(parsing: .unconditional, help: "The first seed. The others follow it.") package
     var seed: UInt32 = 1
@@ -20,21 +17,13 @@ package struct ExperimentRunOptions: ParsableArguments {
     parsing: .unconditional,
     help: "The number of runs at the same time. (default: one for each core, or with --on for each node)")
   package var jobs: Int?
-  @ArgumentParser.Option(help: "The layout of the report. (default: summary on a terminal, otherwise table)")
-  var format: ReportFormat?
-  @Flag(help: "Print JSON.") var json: Bool = false
+  @OptionGroup var reports: ReportOptions
   @Flag(help: "Print what was inferred about the application as an experiment file, and run no scenario.")
   var describe: Bool = false
   @ArgumentParser.Option(
     help: ArgumentHelp(
       "Write the remedies that helped as an override file for `docker stack deploy`.", valueName: "file"))
   var fix: String?
-  @ArgumentParser.Option(help: ArgumentHelp("Write JUnit XML with one test case for each scenario.", valueName: "file"))
-  var junit: String?
-  @ArgumentParser.Option(help: ArgumentHelp("Write CSV with one line for each probe of each run.", valueName: "file"))
-  var csv: String?
-  @ArgumentParser.Option(help: ArgumentHelp("Write a self-contained HTML report with timelines.", valueName: "file"))
-  var html: String?
 
   package init() {}
 
@@ -43,8 +32,7 @@ package struct ExperimentRunOptions: ParsableArguments {
       _ = try ExperimentDefinitionOptions.validateRange(of: seeds, flag: "--seeds", in: ExperimentSpec.seedCounts)
       _ = try ExperimentDefinitionOptions.validateRange(of: jobs, flag: "--jobs", in: 1...1_024)
     } catch { throw ValidationError(error.reason) }
-    if json, format != nil { throw ValidationError("Give --json or --format, not both.") }
-    if describe, json || format != nil || [junit, csv, html, fix].contains(where: { $0 != nil }) {
+    if describe, reports.isAnySet || fix != nil {
       throw ValidationError("--describe prints YAML and runs no scenario; leave out the flags for reports.")
     }
   }
@@ -58,11 +46,7 @@ package struct ExperimentRunOptions: ParsableArguments {
     openCommand: (String, UInt64) -> String, simulate: PlanSimulator,
     run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]
   ) throws -> Int32 {
-    let outputPaths = [junit, csv, html, fix].compactMap { $0 }
-    for path in outputPaths
-    where host.isFolder(host.absolutePath(path)) || !host.isFolder(parentFolder(host.absolutePath(path))) {
-      throw ExperimentError.badInput("\(path) cannot be written: name a file in a folder that exists.")
-    }
+    try reports.checkPaths(and: fix, in: host)
     let plans = try options.makePlans(reading: input, usesRealEngines: isReal && !describe)
     if let path = fix, plans[0].spec.stacks.flatMap(\.files).map(input.absolutePath).contains(input.absolutePath(path))
     {
@@ -73,31 +57,49 @@ package struct ExperimentRunOptions: ParsableArguments {
         Array(try plans[0].applicationDescriptionYAML(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
       return 0
     }
-    let count = seeds ?? plans[0].spec.seeds ?? (isReal ? 1 : 10)
-    var report = ExperimentReport(
-      plans: plans, results: try run(plans, (0..<count).map { UInt64(seed) + UInt64($0) }), command: openCommand)
+    let results = try run(plans, seedList(for: plans, defaultCount: isReal ? 1 : 10))
+    var report = ExperimentReport(plans: plans, results: results, command: openCommand)
     report.testRemedies(with: simulate)
-    host.write(Array(text(of: report, for: host).utf8), to: .output)
-    if let junit { try write(report.junit, to: junit, in: host) }
-    if let csv { try write(report.csv, to: csv, in: host) }
-    if let html { try write(report.html, to: html, in: host) }
-    if let fix { try write(report.overrideFile(checkedWith: simulate), to: fix, in: host) }
+    try write(report, in: host)
+    if let fix { try ReportOptions.write(report.overrideFile(checkedWith: simulate), to: fix, in: host) }
     return report.verdict.exitCode
   }
 
-  private func text(of report: ExperimentReport, for host: any CLIHost) -> String {
-    if json { return report.json.text + "\n" }
-    return switch format ?? (host.isTerminal(.output) ? .summary : .table) {
-    case .summary: report.summary(width: min(120, host.terminalSize?.columns ?? 120))
-    case .table: report.text
-    case .markdown: report.markdown
+  /// Plans the experiment, runs it with real containers, and writes its reports. Returns the exit code.
+  package func runAndReport(
+    with experiment: RealContainerExperiment, in host: any CLIHost, reading input: ExperimentInputReader,
+    simulate: PlanSimulator
+  ) throws -> Int32 {
+    try reports.checkPaths(and: nil, in: host)
+    let plans = try options.makePlans(reading: input)
+    if describe {
+      let yaml = try experiment.describe(plans[0], seed: UInt64(seed), reading: input, simulate: simulate)
+      host.write(Array(yaml.utf8), to: .output)
+      return 0
     }
+    let report = try experiment.run(
+      plans, seeds: seedList(for: plans, defaultCount: 1), reading: input, simulate: simulate)
+    try write(report, in: host)
+    return report.verdict.exitCode
   }
 
-  private func write(_ text: String, to path: String, in host: any CLIHost) throws(ExperimentError) {
-    do { try host.writeFile(host.absolutePath(path), contents: Array(text.utf8)) } catch {
-      throw .cannotTell("cannot write \(path): \(error.reason).")
+  /// Throws if an option cannot apply to real containers.
+  package func validateForRealContainers() throws {
+    if fix != nil {
+      throw ValidationError(
+        "--fix tries remedies in the simulator. Save the output of --describe --containers real, and use --fix with that file."
+      )
     }
+    if jobs ?? 1 > 1 { throw ValidationError("Real containers run one scenario at a time; leave out --jobs.") }
+    if describe, seeds != nil { throw ValidationError("--describe measures the application once; leave out --seeds.") }
+  }
+
+  private func seedList(for plans: [ExperimentPlan], defaultCount: Int) -> [UInt64] {
+    (0..<(seeds ?? plans[0].spec.seeds ?? defaultCount)).map { UInt64(seed) + UInt64($0) }
+  }
+
+  private func write(_ report: ExperimentReport, in host: any CLIHost) throws {
+    try reports.write(report, defaultFormat: host.isTerminal(.output) ? .summary : .table, in: host)
   }
 }
 

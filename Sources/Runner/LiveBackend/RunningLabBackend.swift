@@ -66,7 +66,7 @@ package final class RunningLabBackend: ClusterBackend {
       request.markedAsFromUntrustedTerminal(), socket: folder.sockets.nodeSocketPath(forNode: name))
   }
 
-  private func startEngineRequest(_ request: EngineRequest, socket: String) throws(EngineUnreachableError)
+  func startEngineRequest(_ request: EngineRequest, socket: String) throws(EngineUnreachableError)
     -> any InFlightHTTPRequest
   {
     if plan.isConfined, !folder.sockets.isOwned(by: folder) {

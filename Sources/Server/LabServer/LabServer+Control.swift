@@ -20,6 +20,7 @@ import World
 /// | `GET /scene`, `POST /explain {"name":N}` | the rows of the feed's `scene`; why something is as it is (`Explanation`) |
 /// | `POST /check {"exercise":N}` | checks an exercise of the lesson on a copy of the lab: `passed`, `unmetGoals` |
 /// | `GET /specs` | the specs of the swarm's objects (`SwarmSpecExporter`), for `diff` |
+/// | `POST /sample` | what an experiment with real containers measures (`LabSample`) |
 /// | `POST /wait {"for":D}` | responds once this much virtual time has passed |
 /// | `POST /chaos {"words":[…]}`, `GET /chaos` | injects a fault (`moot` and `reason` if it has no effect); lists the active faults |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |
@@ -59,6 +60,7 @@ extension LabServer: DashboardServerDelegate {
     case ("POST", "/explain"): explanations.add(subject: body["name"].string ?? "", from: connection)
     case ("POST", "/check") where exerciseChecks != nil:
       exerciseChecks?.add(subject: body["exercise"].string ?? "", from: connection)
+    case ("POST", "/sample"): handleSampleRequest(body: body, from: connection)
     case ("POST", "/wait"): handleWaitRequest(duration: body["for"].string, from: connection)
     case ("GET", "/chaos"): sendJSONResponse(to: connection, body: faultsJSON)
     case ("POST", "/chaos"):

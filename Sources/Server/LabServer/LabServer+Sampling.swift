@@ -6,9 +6,10 @@ import RealContainers
 
 extension LabServer {
   /// Responds with what an experiment needs to know about a lab with real containers. The lab does not change.
-  func handleSampleRequest(body: JSON, from connection: HTTPConnection, using sampler: LabSampler?) {
+  func handleSampleRequest(body: JSON, from connection: HTTPConnection) {
     guard let real, let sampler else {
-      return sendErrorResponse(to: connection, status: 409, message: "this lab is not one of an experiment")
+      return sendErrorResponse(
+        to: connection, status: 409, message: "only a lab with real containers, in the background, can be sampled")
     }
     let activities = loop.makeFutureWithTask { await real.collectActivities() }
     activities.assumeIsolated().whenSuccess { [self] activities in

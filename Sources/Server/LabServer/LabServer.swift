@@ -40,6 +40,8 @@ package final class LabServer {
   /// The runtime that runs containers on a real Docker engine, or nil if all containers are simulated.
   var real: RealContainerRuntime?
   var realMark: UInt64?
+  /// Answers `POST /sample`; nil unless the server runs in the background.
+  var sampler: LabSampler?
   /// The lab's published ports on the user's machine, or nil until the listeners are bound.
   package var ports: PublishedPortForwarder?
   /// The dashboard's HTTP server, or nil until the listeners are bound.

@@ -22,6 +22,8 @@ public struct LabServerMain: Sendable {
   /// Checks an exercise of a lab's lesson on a copy of its simulation. Lessons belong to a later layer.
   public typealias ExerciseChecker = @Sendable (_ exercise: String, _ copy: Simulation, LabFolder) throws -> JSON
 
+  /// Answers the requests of an experiment with real containers.
+  package var sampler: LabSampler?
   private let folder: LabFolder
   private let checkExercise: ExerciseChecker
   private let report: @Sendable (String) -> Void
@@ -123,6 +125,7 @@ public struct LabServerMain: Sendable {
         try checkExercise(exercise, copy, folder)
       }
     }
+    server.sampler = sampler
     server.end = { kill(getpid(), SIGTERM) }
     return server
   }

@@ -91,7 +91,8 @@ public struct NodeStateForRealEngine: Sendable {
   public nonisolated func stopAllContainers() throws(RealEngineError) {
     try runBlocking { [self] in
       isClosed = true
-      for _ in 0..<40 where starting > 0 { await sleepFor(milliseconds: 50) }
+      // The engine finishes a request whose client has gone, so an object could appear after the lab is removed.
+      for _ in 0..<300 where starting > 0 { await sleepFor(milliseconds: 50) }
       try await engine.sendRequestForEachContainer(
         in: engine.listLabContainers(), method: "POST", pathSuffix: "/stop?t=10")
     }

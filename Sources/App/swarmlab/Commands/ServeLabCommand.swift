@@ -4,6 +4,7 @@ import LabClient
 import LabServer
 import LabStore
 import Lessons
+import LiveBackend
 import OSSupport
 import SimBase
 
@@ -30,13 +31,14 @@ struct ServeLabCommand: ParsableCommand {
       else {
         throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
       }
-      let process = LabServerMain(
+      var process = LabServerMain(
         try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run,
         report: { ServeLabCommand.sendStartupStatusToParent("progress \($0)") },
         remark: {
           CurrentProcess.log($0)
           ServeLabCommand.sendStartupStatusToParent("remark \($0)")
         })
+      process.sampler = LabSample.sampler
       try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
     }
   }

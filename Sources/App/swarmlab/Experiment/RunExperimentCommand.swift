@@ -21,10 +21,14 @@ struct RunExperimentCommand: ParsableCommand {
       each zone; a lost node that comes back; a drain; a reboot of each node in turn; a partition; a killed task of \
       each service; and a rolling update. Remedies are tried on a copy of the stack.
 
+      With --containers real, your own images run on your Docker engine, in real time. The report then shows where \
+      they differ from what was inferred, and --describe prints the corrected description.
+
       Exit status: 0 if it passed, 1 if a threshold was exceeded, 2 if it cannot tell, 64 for an invalid flag or file.
 
-      Example:
+      Examples:
         swarmlab experiment -c stack.yml --max-outage 10s --html report.html
+        swarmlab experiment -c stack.yml --containers real --describe > app.yml
       """)
 
   @OptionGroup var command: ExperimentRunOptions
@@ -38,8 +42,10 @@ struct RunExperimentCommand: ParsableCommand {
   @Option(help: ArgumentHelp("With --on: the container image that holds this build of swarmlab.", valueName: "name"))
   var image: String = "swarmlab"
   @OptionGroup var backend: RealSwarmBackendOptions
+  @OptionGroup var real: RealContainerOptions
 
   func validate() throws {
+    if real.areWanted { try validateRealContainers() }
     if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
       throw ValidationError("Give one of --open, --on and --backend.")
     }
@@ -47,6 +53,16 @@ struct RunExperimentCommand: ParsableCommand {
       throw ValidationError(
         "--cpus, --memory, --startup and --personas describe a simulation; leave them out with --backend.")
     }
+  }
+
+  private func validateRealContainers() throws {
+    if real.containers != .real {
+      throw ValidationError("An experiment cannot mix real programs with stand-ins: use --containers real.")
+    }
+    if open != nil || on != nil || backend.backend != nil {
+      throw ValidationError("--containers real runs in a lab of its own; leave out --open, --on and --backend.")
+    }
+    try command.validateForRealContainers()
   }
 
   func run() throws {
@@ -58,12 +74,7 @@ struct RunExperimentCommand: ParsableCommand {
           .openScenarioAsLab(
             open, seed: UInt64(command.seed))
       }
-      let code = try command.runAndReport(
-        in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRunAsLab,
-        simulate: simulateWithoutProgressBar
-      ) {
-        try runExperiments($0, seeds: $1, inputFiles: input.recorded)
-      }
+      let code = try runAndReport(in: host, reading: input)
       try CommandLineIO.throwIfOutputFailed()
       if code != 0 { throw ExitCode(code) }
     } catch let error as ExperimentError {
@@ -71,6 +82,20 @@ struct RunExperimentCommand: ParsableCommand {
     } catch let error as LabError where error.exitCode == 1 && open == nil {
       // For this command, status 1 means only that a threshold was exceeded.
       throw LabError.undecided("\(error)")
+    }
+  }
+
+  private func runAndReport(in host: CurrentProcessCLIHost, reading input: ExperimentInputReader) throws -> Int32 {
+    let labName = lab.name == LabNameRules.standard ? "experiment-\(CurrentProcess.pid)" : lab.name
+    if let realLab = try TemporaryRealContainerLab(named: labName, options: real) {
+      return try command.runAndReport(
+        with: realLab.makeExperiment(), in: host, reading: input, simulate: simulateWithoutProgressBar)
+    }
+    return try command.runAndReport(
+      in: host, reading: input, usesRealEngines: backend.backend != nil, openCommand: commandLineToOpenRunAsLab,
+      simulate: simulateWithoutProgressBar
+    ) {
+      try runExperiments($0, seeds: $1, inputFiles: input.recorded)
     }
   }
 

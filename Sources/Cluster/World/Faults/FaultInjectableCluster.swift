@@ -34,10 +34,10 @@ public enum SwarmRole: UInt8, Sendable {
 /// A running task that a fault can target.
 public struct FaultInjectableTask: Sendable {
   /// The suffix of the task's name: its slot number, or the node's hostname for a global service.
-  package let slot: String
-  package let host: HostID
-  package let container: ContainerID?
-  package let hasHealthCheck: Bool
+  package var slot: String
+  package var host: HostID
+  package var container: ContainerID?
+  package var hasHealthCheck: Bool
 
   public init(slot: String, host: HostID, container: ContainerID?, hasHealthCheck: Bool) {
     self.slot = slot

@@ -6,14 +6,16 @@ import SimBase
 /// value.
 extension ExperimentPlan {
   /// Returns the description as YAML. The stacks are deployed once, to see which of the probes work.
-  func applicationDescriptionYAML(seed: UInt64, simulate: PlanSimulator) throws(ExperimentError) -> String {
+  func applicationDescriptionYAML(seed: UInt64, notes: [String] = [], simulate: PlanSimulator) throws(ExperimentError)
+    -> String
+  {
     let idle = try applyingRemedies(of: [], scenarios: [FaultScenario(name: "no fault", window: .seconds(1))])
     let deployment = simulate([SeededPlan(idle, seed: seed)]).first?.first ?? ScenarioResult()
     var lines = [
       "# How swarmlab understands this application. Correct what is wrong, save the file in this folder, and run",
       "# `swarmlab experiment FILE`. A key that you delete is inferred again.",
     ]
-    lines += (deployment.inconclusiveReason.map { [$0] } ?? deployment.unmeasured).map {
+    lines += (notes + (deployment.inconclusiveReason.map { [$0] } ?? deployment.unmeasured)).map {
       Self.yamlComment("Note: " + $0)
     }
     lines += clusterAndStackLines

@@ -22,6 +22,15 @@ struct ServiceDescriptionOverride: Sendable {
     }
   }
 
+  /// Creates the correction that follows from a run with real containers.
+  init(measuredFor service: String, dependencies: [ServiceDescription.Dependency], startup: Duration?) {
+    self.service = service
+    origin = "measured"
+    keys = startup == nil ? [.needs, .calls] : [.needs, .calls, .startup]
+    given.dependencies = dependencies
+    given.startup = startup
+  }
+
   private mutating func parseValue(forKey key: ServiceDescription.YAMLKey, from value: YAMLField) throws(YAMLFileError)
   {
     switch key {
@@ -57,7 +66,8 @@ struct ServiceDescriptionOverride: Sendable {
         for dependency in given.dependencies where dependency.isNeeded == (key == .needs) {
           let name = try fullName(dependency.service)
           description.dependencies.removeAll { $0.service == name }
-          description.dependencies.append(.init(service: name, isNeeded: dependency.isNeeded, evidence: origin))
+          description.dependencies.append(
+            .init(service: name, isNeeded: dependency.isNeeded, evidence: dependency.evidence))
         }
       case .state: description.state = given.state
       case .paths: description.paths = given.paths

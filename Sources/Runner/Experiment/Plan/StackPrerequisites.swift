@@ -16,6 +16,8 @@ struct StackPrerequisites: Sendable {
   private(set) var servers: [String] = []
   /// One line for the report about each prerequisite that the experiment provides.
   private(set) var assumptions: [String] = []
+  /// Those of the `assumptions` that are about bind sources. A real container binds the user's own folder instead.
+  private(set) var bindAssumptions: [String] = []
 
   /// The maximum number of files and bytes that are copied from the user's machine for one bind mount source.
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
@@ -47,6 +49,7 @@ struct StackPrerequisites: Sendable {
     guard reachesNodes else { return }
     assumptions += externalObjects(in: \.volumes).map { "external volume \($0) is local to each node, and empty" }
     createBindSources(of: stacks, reading: input)
+    assumptions += bindAssumptions
     collectExternalServers(of: descriptions)
   }
 
@@ -85,7 +88,7 @@ struct StackPrerequisites: Sendable {
         do throws(FileError) {
           try tree.makeDirectory(FileTree.parentDirectory(of: path), createsParents: true, at: .zero)
         } catch {
-          assumptions.append("bind source \(path) is on no node: \(error.message.lowercased())")
+          bindAssumptions.append("bind source \(path) is on no node: \(error.message.lowercased())")
           continue
         }
         // Only files in the stack file's folder are assumed to exist on the nodes too.
@@ -94,7 +97,7 @@ struct StackPrerequisites: Sendable {
           Self.tryCopyUserFiles(path, from: input, to: &tree, within: &budget)
         {
           let part = budget.files < 0 || budget.bytes < 0 ? "part of " : ""
-          assumptions.append("bind source \(path) is on every node, a copy of \(part)yours")
+          bindAssumptions.append("bind source \(path) is on every node, a copy of \(part)yours")
           continue
         }
         let name = path.split(separator: "/").last ?? ""
@@ -102,7 +105,7 @@ struct StackPrerequisites: Sendable {
         if !isFile { try? tree.makeDirectory(path, createsParents: true, at: .zero) }
         try? tree.write(
           isFile ? path : path + "/" + PlaceholderFile.fileName, contents: PlaceholderFile.contents, at: .zero)
-        assumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
+        bindAssumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
       }
     }
     files = FileTreeChanges(from: EnginePersistentState.freshMachine, to: tree)

@@ -16,7 +16,11 @@ package protocol ExperimentBackend: ClusterBackend {
   var haveFaultsHadEffect: Bool { get }
   /// A line for each feature that the cluster uses and the simulator does not model.
   var unmodelled: [String] { get }
+  /// Whether the containers run the user's programs, which may speak TLS.
+  var runsRealPrograms: Bool { get }
 
+  /// Waits until an instant. Throws if the backend has failed or the user has interrupted the experiment.
+  func advanceTime(until instant: Instant) throws(ExperimentError)
   /// Returns the reasons why a service lacks replicas, as `swarmlab explain` reports them. Empty on real engines.
   func missingReplicaCauses(of service: String) -> [String]
   /// Returns the commands with which `swarmlab explain` has restored a service in a copy of the cluster, as a report
@@ -80,6 +84,8 @@ final class ExperimentBlockingWaiter: InterruptibleWaiter {
 }
 
 extension ExperimentBackend {
+  package var runsRealPrograms: Bool { false }
+
   func makeEngineClient(at host: HostID) -> BlockingEngineClient {
     let machine = CommandLocation.node(firstNodeNames[host.index])
     return BlockingEngineClient(ExperimentBlockingWaiter(self)) { request throws(EngineUnreachableError) in
@@ -103,8 +109,7 @@ extension ExperimentBackend {
     return answer
   }
 
-  /// Waits until an instant. Throws if the backend has failed or the user has interrupted the experiment.
-  func advanceTime(until instant: Instant) throws(ExperimentError) {
+  package func advanceTime(until instant: Instant) throws(ExperimentError) {
     scheduler.wait(until: instant)
     if let failure { throw .cannotTell("\(failure)") }
   }

@@ -1,0 +1,31 @@
+import EngineTypes
+import Experiment
+import LabClient
+import SimKernel
+
+/// Sends requests over TLS to the loopback address at which a running lab serves a node's port.
+///
+/// That address exists only while the port is open in the lab, and may change, so it is looked up again after losses.
+final class LabTLSProbe: RunningProbe {
+  private let findEndpoint: () -> SocketAvailabilityProbe.Endpoint?
+  private let sender: SocketAvailabilityProbe
+
+  init(_ probe: AvailabilityProbe, at node: HostID, control: LabControlSocketClient) {
+    findEndpoint = {
+      let ports = (try? control.get("/ports"))?["nodes"][node.index]["ports"].array ?? []
+      let port = ports.first { $0["port"].int == Int64(probe.port) && $0["protocol"] == "tcp" }
+      let parts = port?["answersOn"][0].string?.split(separator: ":") ?? []
+      guard parts.count == 2, let number = UInt16(parts[1]) else { return nil }
+      return (String(parts[0]), number)
+    }
+    sender = SocketAvailabilityProbe(probe, endpoint: findEndpoint())
+  }
+
+  func takeLostRequests() -> [(number: Int, outcome: ProbeFailure)] {
+    let losses = sender.takeLostRequests()
+    if losses.contains(where: { $0.outcome == .noConnection }) { sender.move(to: findEndpoint()) }
+    return losses
+  }
+
+  func stop() { sender.stop() }
+}

@@ -1,0 +1,140 @@
+"""real_experiment.py BINARY: `experiment --containers real`, on a Docker of its own."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import urllib.parse
+from pathlib import Path
+
+from dockerd import Dockerd, busybox, isolate
+from lab import Node
+
+# Only the image of `front` knows that it needs `ledger`.
+PAGE = "#!/bin/sh\nwget -qO- ledger:9000/total >/dev/null || printf 'Status: 503 No Ledger\\r\\n'\nprintf '\\r\\nshop'"
+PROGRAMS = {
+    "acme/front": 'mkdir cgi-bin; printf %s "$0" >cgi-bin/index.cgi; chmod +x cgi-bin/*; exec httpd -f -p 8000',
+    "acme/ledger": "echo 7 >total; sleep 4; exec httpd -f -p 9000",
+}
+STACK = """
+services:
+  front: {image: acme/front, stop_signal: KILL, ports: ["8000:8000"]}
+  ledger: {image: acme/ledger, stop_signal: KILL, volumes: ["scratch:/tmp"]}
+volumes: {scratch: {}}
+"""
+CLUSTER = ["-c", "stack.yml", "--managers", "1", "--workers", "1"]
+REQUESTS = ["--rate", "2", "--timeout", "3s"]
+SCENARIO = ["--fault", "kill-task one(s_ledger)", "--for", "8s", "--max-lost", "3", "--json", *REQUESTS]
+
+
+class Project:
+    """A folder with the stack, in which experiments run."""
+
+    def __init__(self, binary, engine, folder):
+        self.binary = os.path.abspath(binary)
+        self.engine = engine
+        self.folder = Path(folder)
+        self.environment = dict(
+            os.environ,
+            SWARMLAB_HOME=folder + "/labs",
+            XDG_RUNTIME_DIR=folder,
+            DOCKER_CONFIG=folder + "/docker",
+            DOCKER_HOST=engine.host,
+        )
+        (self.folder / "stack.yml").write_text(STACK)
+
+    def start(self, *words):
+        command = [self.binary, "experiment", *words]
+        pipe = subprocess.PIPE
+        return subprocess.Popen(command, cwd=self.folder, env=self.environment, stdout=pipe, stderr=pipe, text=True)
+
+    def objects(self):
+        """Returns everything that an experiment could leave behind."""
+        return {
+            "containers": sorted(row["Id"] for row in self.engine.ask("GET", "/containers/json?all=1")),
+            "volumes": self.engine.ask("GET", "/volumes")["Volumes"] or [],
+            "images": {row["Id"]: row["RepoTags"] for row in self.engine.ask("GET", "/images/json")},
+            "labs": list(self.folder.glob("labs/*/lab.json")),
+        }
+
+
+def finish(process, status):
+    output, errors = process.communicate(timeout=600)
+    assert process.returncode == status, f"exit status {process.returncode}\n{output}\n{errors}"
+    return output, errors
+
+
+def import_programs(engine):
+    for name, script in PROGRAMS.items():
+        command = "CMD " + json.dumps(["sh", "-c", script, PAGE])
+        query = urllib.parse.urlencode({"fromSrc": "-", "repo": name, "changes": command})
+        connection = Node(engine.socket, version="")
+        connection.request("POST", "/images/create?" + query, busybox(), {"Content-Type": "application/x-tar"})
+        answer = connection.getresponse().read()
+        assert b"sha256" in answer, answer
+
+
+def lost_requests(output):
+    return json.loads(output)["scenarios"][0]["probes"][0]["requestsLost"]["max"]
+
+
+def check_hidden_dependency(project):
+    simulated, _ = finish(project.start(*CLUSTER, *SCENARIO), status=0)
+    assert lost_requests(simulated) == 0
+
+    describing = project.start(*CLUSTER, *REQUESTS, "--containers", "real", "--describe")
+    real, progress = finish(project.start(*CLUSTER, *SCENARIO, "--containers", "real"), status=1)
+    assert "This takes" in progress and "[2/2]" in progress, progress
+    assert lost_requests(real) > 3
+    measured = json.loads(real)["realPrograms"][0]
+    connection = {"from": "s_front", "to": "s_ledger", "port": 9000, "protocol": "tcp", "described": False}
+    assert measured["connections"] == [connection], measured
+    assert ("missing need", "s_front") in [(row["kind"], row["service"]) for row in measured["differences"]], measured
+    assert any(answer.startswith("503") for answer in measured["absences"][0]["probes"][0]["answers"]), measured
+    ledger = next(row for row in measured["startups"] if row["service"] == "s_ledger")
+    assert ledger["ports"] == [9000] and max(ledger["allSeconds"]) > 2, ledger
+
+    (project.folder / "corrected.yml").write_text(finish(describing, status=0)[0])
+    corrected, _ = finish(project.start("corrected.yml", *SCENARIO), status=1)
+    assert lost_requests(corrected) > 3
+
+
+def check_interruption(project):
+    for number in [signal.SIGINT, signal.SIGTERM]:
+        process = project.start(*CLUSTER, "--containers", "real")
+        deadline = time.monotonic() + 180
+        while not project.objects()["volumes"]:
+            assert process.poll() is None, process.communicate()
+            assert time.monotonic() < deadline, "no container was created"
+            time.sleep(0.1)
+        process.send_signal(number)
+        # An impatient user presses Ctrl+C again during the clean-up.
+        assert any("Removing" in line for line in process.stderr)
+        process.send_signal(number)
+        finish(process, status=130)
+
+
+def check_error(project):
+    (project.folder / "invalid.yml").write_text("services: {ledger: {ports: ['8000:9000']}}")
+    _, errors = finish(project.start(*CLUSTER, "-c", "invalid.yml", "--containers", "real"), status=2)
+    assert "already in use" in errors, errors
+
+
+def main():
+    isolate()
+    with Dockerd() as engine, tempfile.TemporaryDirectory() as folder:
+        import_programs(engine)
+        project = Project(sys.argv[1], engine, folder)
+        before = project.objects()
+        for check in [check_hidden_dependency, check_interruption, check_error]:
+            began = time.monotonic()
+            check(project)
+            assert project.objects() == before, project.objects()
+            print(f"{check.__name__}: {time.monotonic() - began:.0f} s", flush=True)
+
+
+if __name__ == "__main__":
+    main()
