@@ -30,7 +30,8 @@ extension Engine {
       seen[name] = true
       let texts =
         nodeDaemonFlags(of: number) == nil
-        ? unsimulatedServerFeatures(of: number) + container.settingGaps : container.nodeGaps
+        ? unsimulatedServerFeatures(of: number) + container.settingGaps + legacyClientGaps(of: container)
+        : container.nodeGaps
       let substitutions = memory.running[number]?.substitutions.gaps ?? []
       all += (texts + substitutions).map { UnsimulatedFeature(name, $0) }
     }
