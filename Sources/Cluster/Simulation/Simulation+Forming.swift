@@ -32,8 +32,10 @@ extension Simulation {
   }
 
   /// Joins all nodes into one swarm. The first `managers` nodes become managers, and the very first initializes it.
-  public mutating func setUpSwarm(managers: Int) throws(SwarmSetupError) {
-    try SwarmSetup(world.plan.nodes.map { ($0.name, $0.ip) }, managers: managers).run(through: &self)
+  public mutating func setUpSwarm(managers: Int, initSettings: [JSON.Field] = []) throws(SwarmSetupError) {
+    var setup = SwarmSetup(world.plan.nodes.map { ($0.name, $0.ip) }, managers: managers)
+    setup.initSettings = initSettings
+    try setup.run(through: &self)
   }
 }
 

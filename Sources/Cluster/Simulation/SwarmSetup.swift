@@ -24,6 +24,8 @@ public protocol SwarmSetupClient {
 public struct SwarmSetup {
   let nodes: [(name: String, address: String)]
   let managers: Int
+  /// Fields of `POST /swarm/init` that override its defaults.
+  public var initSettings: [JSON.Field] = []
   /// The node labels to set, by host name.
   public var labels: SortedMap<String, SortedMap<String, String>> = [:]
 
@@ -36,9 +38,11 @@ public struct SwarmSetup {
 
   /// Creates the swarm, joins all nodes and waits until they are Ready.
   public func run(through client: inout some SwarmSetupClient) throws(SwarmSetupError) {
-    let creation: JSON = [
+    let defaults: JSON = [
       "ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": .string(nodes[0].address), "SubnetSize": 24, "Spec": [:],
     ]
+    let kept = (defaults.fields ?? []).filter { field in !initSettings.contains { $0.key == field.key } }
+    let creation = JSON.object(kept + initSettings)
     try requireSuccess(
       client.sendAndWait(toNode: 0, request: Simulation.makeRequest("POST", "/swarm/init", creation)),
       operation: "swarm init on \(nodes[0].name)")

@@ -14,7 +14,7 @@ final class FormedSwarm: Sendable {
   /// Returns whether a plan would form the same swarm from the same seed.
   func suits(_ plan: ExperimentPlan) -> Bool {
     plan.cluster.managers == source.plan.cluster.managers && plan.cluster.machines == source.plan.cluster.machines
-      && plan.images.catalog == source.plan.images.catalog
+      && plan.catalog == source.plan.catalog && plan.initSettings == source.plan.initSettings
   }
 
   /// Returns a backend with its own copy of the swarm.

@@ -18,8 +18,8 @@ extension InProcessBackend: ExperimentBackend {
     skipsDecidedWork: Bool = true
   ) throws(SwarmSetupError) {
     try self.init(
-      plan.cluster.machines, managers: plan.cluster.managers, seed: seed, catalog: plan.images.catalog,
-      recorder: recorder, skipsDecidedWork: skipsDecidedWork)
+      plan.cluster.machines, managers: plan.cluster.managers, seed: seed, catalog: plan.catalog,
+      initSettings: plan.initSettings, recorder: recorder, skipsDecidedWork: skipsDecidedWork)
   }
 
   package var faultContext: any FaultInjectableCluster { simulation.world }
@@ -42,7 +42,9 @@ extension InProcessBackend: ExperimentBackend {
 
   package var haveFaultsHadEffect: Bool {
     simulation.world.effectiveFaults > 0
-      || simulation.world.faults.active.contains { simulation.world.describeImpactSoFar(of: $0).isAny }
+      || simulation.world.faults.active.contains {
+        !inheritedFaults.contains($0.id) && simulation.world.describeImpactSoFar(of: $0).isAny
+      }
   }
 
   package func injectFault(_ timedFault: FaultParser.TimedFault) {

@@ -29,6 +29,8 @@ package final class InProcessBackend: ClusterBackend {
   /// Whether a response may have received output since this flag was cleared. Every change to the simulation sets it,
   /// except for time that passes without output.
   var mayHaveNewOutput: Bool = true
+  /// The faults that were active in the snapshot from which this backend continues.
+  private(set) var inheritedFaults: [FaultID] = []
   private var timeInPauses: Duration = .zero
 
   /// Creates the nodes that a lab file declares, and forms their swarm if the file asks for one.
@@ -37,32 +39,34 @@ package final class InProcessBackend: ClusterBackend {
   {
     let nodes = document.nodes.all.map {
       WorldConfiguration.NodeConfiguration(
-        name: $0.name, ip: $0.address, daemon: document.daemons[$0.name] ?? DaemonFlags())
+        name: $0.name, ip: $0.address, daemon: document.daemonFlags(ofNode: $0.name))
     }
     try self.init(
       nodes, managers: document.nodes.managers, seed: seed,
       catalog: catalog ?? ImagePersonaCatalog(isStrict: document.hasStrictImages),
-      checker: Simulation.collectingChecker)
+      machineDefaults: document.machineDefaults, checker: Simulation.collectingChecker)
   }
 
   package init(
     _ nodes: [WorldConfiguration.NodeConfiguration], managers: Int, seed: UInt64, catalog: ImagePersonaCatalog,
-    checker: InvariantChecker? = nil,
+    machineDefaults: DaemonFlags = DaemonFlags(), initSettings: [JSON.Field] = [], checker: InvariantChecker? = nil,
     recorder: TraceRecorder? = nil, skipsDecidedWork: Bool = true
   ) throws(SwarmSetupError) {
     var plan = WorldConfiguration(seed: seed, nodes: nodes)
+    plan.machineDefaults = machineDefaults
     plan.engine = catalog.engine
     plan.engine.commands = .docker
     plan.engine.skipsDecidedWork = skipsDecidedWork
     simulation = Simulation(plan, checker: checker)
     firstNodeNames = nodes.map(\.name)
     simulation.recorder = recorder
-    if managers > 0 { try simulation.setUpSwarm(managers: managers) }
+    if managers > 0 { try simulation.setUpSwarm(managers: managers, initSettings: initSettings) }
   }
 
   /// Creates a backend that continues from a snapshot of a simulation. By default, all its nodes count as initial.
   package init(continuing snapshot: Simulation, firstNodeNames: [String]? = nil) {
     simulation = snapshot
+    inheritedFaults = snapshot.world.faults.active.map(\.id)
     self.firstNodeNames = firstNodeNames ?? snapshot.world.hosts.map { snapshot.world.plan.nodes[$0.index].name }
   }
 

@@ -24,6 +24,7 @@ struct LabUpCommand: ParsableCommand {
         swarmlab up --managers 3 --workers 2
         swarmlab up --bare --node node1 --node node2
         swarmlab up --lab 101
+        swarmlab up --from swarm.json
         swarmlab up --engine-version 29 --memory 4G --arch worker3:arm64
       """)
 
@@ -49,7 +50,9 @@ struct LabUpCommand: ParsableCommand {
       valueName: "file"))
   var lesson: String?
   @OptionGroup var machines: LabMachineOptions
-  @Option(help: ArgumentHelp("Open a lab that `save` has written.", valueName: "file")) var from: String?
+  @Option(
+    help: ArgumentHelp("Open a lab that `save` has written, or restore a swarm that `capture` has.", valueName: "file"))
+  var from: String?
   @OptionGroup var images: SimulatedImageOptions
   @OptionGroup var real: RealContainerOptions
   @Option(parsing: .unconditional, help: "The random seed, 0 or more. (default: a random one, which is printed)")
@@ -67,7 +70,7 @@ struct LabUpCommand: ParsableCommand {
   }
 
   func validate() throws {
-    if from != nil, describesLab || seed != nil || speed != nil {
+    if from != nil, describesLab {
       throw ValidationError("--from takes the whole lab from its file; leave out the options that describe one.")
     }
     if let managers, managers < 1 {
@@ -109,13 +112,25 @@ struct LabUpCommand: ParsableCommand {
 
   func run() throws {
     if (managers ?? 0) + (workers ?? 0) >= 200 { DebugBuildWarning.printOptimisedBuildHint() }
-    try startLabServer(saved: from.map(SavedLab.init(at:)), then: printLabSummary)
+    guard let from else { return try startLabServer(then: printLabSummary) }
+    guard let swarm = try CapturedLab.readSwarm(at: from) else {
+      if seed != nil || speed != nil {
+        throw ValidationError("--from takes the whole lab from its file; leave out the options that describe one.")
+      }
+      return try startLabServer(saved: SavedLab(at: from), then: printLabSummary)
+    }
+    let captured = try CapturedLab(swarm, seed: seed ?? Self.randomSeed(), speed: speed ?? 1)
+    try startLabServer(run: captured.run) { folder, plan, isNew in
+      captured.printNotes()
+      printLabSummary(folder, plan, isNew: isNew)
+    }
   }
 
-  /// Starts the lab's server, and calls `ready` once the server responds. If `saved` is given, the lab is created from
-  /// that saved lab.
+  /// Starts the lab's server, and calls `ready` once the server responds. If `saved` or `run` is given, the lab is
+  /// created from that.
   func startLabServer(
-    saved: SavedLab? = nil, original: LabFolder? = nil, then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void
+    saved: SavedLab? = nil, original: LabFolder? = nil, run: SimulatedRun? = nil,
+    then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void
   ) throws {
     // In the foreground, the server handles Ctrl+C itself.
     if !foreground { InterruptHandler.installOneShotSignalHandler() }
@@ -136,9 +151,10 @@ struct LabUpCommand: ParsableCommand {
       }
       ready(folder, plan, isNew)
     }
-    let (hold, plan, isNew) = try lockOrCreateLab(folder, for: lessonFile, saved: saved)
+    let copied = saved?.plan ?? run?.configuration
+    let (hold, plan, isNew) = try lockOrCreateLab(folder, for: lessonFile, copying: copied)
     defer { withExtendedLifetime(hold) {} }
-    if isNew && seed == nil && lessonFile == nil && saved == nil { CommandLineIO.writeError("seed \(plan.seed)") }
+    if isNew && seed == nil && lessonFile == nil && copied == nil { CommandLineIO.writeError("seed \(plan.seed)") }
     if isNew { printVersionNotices(of: plan, lesson: lessonFile) }
     do {
       do throws(RealEngineError) { try plan.realEngine?.checkCompatibility() } catch {
@@ -146,6 +162,7 @@ struct LabUpCommand: ParsableCommand {
       }
       try lessonFile?.save(in: folder)
       try saved?.unpack(into: folder, original: original)
+      try run?.write(into: folder, as: plan)
       if foreground {
         let process = LabServerMain(
           try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run,
@@ -168,11 +185,13 @@ struct LabUpCommand: ParsableCommand {
       }
     } catch {
       CommandLineIO.showProgress("")
-      if isNew && !isInterruption(error) { removeFailedLab(folder, isCopyOfAnotherLab: saved != nil) }
+      if isNew && !isInterruption(error) { removeFailedLab(folder, isCopyOfAnotherLab: copied != nil) }
       throw error
     }
     if hasSetupFailed { throw ExitCode.failure }
   }
+
+  private static func randomSeed() -> UInt64 { UInt64.random(in: 1...999_999_999) }
 
   private func nonNodeServiceNames(in file: String) throws -> [String] {
     try ComposeDockerInDockerNodes(at: file).others
@@ -202,12 +221,14 @@ struct LabUpCommand: ParsableCommand {
   }
 
   /// Locks the lab, and creates its folder if there is none. An existing lab must match the options.
-  private func lockOrCreateLab(_ folder: LabFolder, for lessonFile: Lesson?, saved: SavedLab?) throws -> (
-    LabLock, LabConfiguration, isNew: Bool
-  ) {
+  private func lockOrCreateLab(_ folder: LabFolder, for lessonFile: Lesson?, copying copied: LabConfiguration?) throws
+    -> (
+      LabLock, LabConfiguration, isNew: Bool
+    )
+  {
     let lock = try folder.folders.acquireGlobalLock()
     defer { withExtendedLifetime(lock) {} }
-    if var plan = saved?.plan {
+    if var plan = copied {
       plan.name = folder.name
       plan.block = try folder.folders.findFreeLoopbackAddressBlock()
       guard let hold = try folder.createAndLockFolderForCopy(plan, holdingGlobalLock: lock) else {
@@ -225,7 +246,7 @@ struct LabUpCommand: ParsableCommand {
       ?? makeLabConfiguration(
         folder, for: lessonFile, addressBlock: folder.folders.findFreeLoopbackAddressBlock(),
         seed: seed ?? lessonFile.map { LabFileLoader.seedOfExpectedOutputs(of: $0.document) }
-          ?? UInt64.random(in: 1...999_999_999))
+          ?? Self.randomSeed())
     guard let hold = try folder.acquireLock(holdingGlobalLock: lock) else {
       throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
     }

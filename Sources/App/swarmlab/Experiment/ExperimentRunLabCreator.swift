@@ -1,9 +1,8 @@
+import ArgumentParser
 import ClusterControl
 import Experiment
 import InProcessBackend
-import LabClient
 import LabFiles
-import LabStore
 import OSSupport
 import SimBase
 import Simulation
@@ -24,11 +23,12 @@ struct ExperimentRunLabCreator {
     let backend = try InProcessBackend(plan, seed: seed, recorder: TraceRecorder(keepsLines: false))
     var paused: Simulation?
     let result = try plan.runScenario(scenario, seed: seed, on: backend) { paused = backend.simulation }
-    guard var paused else {
+    guard let paused else {
       throw ExperimentError.badInput("--open: '\(title)' has no fault, drain or update to pause before.")
     }
-    paused.run(until: paused.now)
-    try launchLab(paused, of: plan, seed: seed)
+    try LabUpCommand.parse(["--name=" + lab.name]).startLabServer(run: SimulatedRun(plan: plan, simulation: paused)) {
+      _, _, _ in
+    }
     let program = CommandLineIO.program
     CommandLineIO.printLine(
       "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
@@ -43,41 +43,5 @@ struct ExperimentRunLabCreator {
     CommandLineIO.printLine(
       "`\(program) clock resume\(lab.nameArgument)` lets time pass, as docker commands need; `\(program) dashboard\(lab.nameArgument)` shows the swarm."
     )
-  }
-
-  private func launchLab(_ simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64) throws {
-    let folder = try lab.labFolder()
-    let hold = try writeAndLockLabFolder(folder, with: simulation, of: experiment, seed: seed)
-    try ServerLauncher(folder, allowingOtherUsers: false).launch(
-      holding: hold, onProgress: { CommandLineIO.showProgress($0) }, onNotice: { CommandLineIO.writeError($0) })
-    CommandLineIO.showProgress("")
-    withExtendedLifetime(hold) {}
-  }
-
-  private func writeAndLockLabFolder(
-    _ folder: LabFolder, with simulation: Simulation, of experiment: ExperimentPlan, seed: UInt64
-  ) throws -> LabLock {
-    try folder.folders.createDirectories()
-    let lock = try folder.folders.acquireGlobalLock()
-    defer { withExtendedLifetime(lock) {} }
-    let plan = LabConfiguration(
-      name: folder.name, seed: seed,
-      nodes: experiment.cluster.machines.map { .init(name: $0.name, address: $0.ip, daemon: $0.daemon) },
-      managers: experiment.cluster.managers, block: try folder.folders.findFreeLoopbackAddressBlock(),
-      catalog: experiment.images.catalog)
-    guard let hold = try folder.createAndLockFolderForCopy(plan, holdingGlobalLock: lock) else {
-      throw LabError.refused(
-        "there is a lab \(lab.name) already. Add --name OTHER, or remove it: `\(CommandLineIO.program) down\(lab.nameArgument)`."
-      )
-    }
-    do {
-      try LabOpener(folder, plan, progress: { _ in }, remark: { CommandLineIO.writeError($0) })
-        .importHistory(simulation.recorder?.inputs ?? [], end: simulation.now, traceHash: simulation.world.traceHash)
-    } catch {
-      // If this fails too, the folder is an abandoned copy, which a later command removes.
-      _ = try? folder.remove(holdingGlobalLock: lock)
-      throw error
-    }
-    return hold
   }
 }

@@ -49,6 +49,8 @@ extension Engine {
     host.logOptions = [:]
     host.mounts = host.mounts?.map { mount in
       var local = mount
+      // A plugin may take options in the name, which no local volume can have.
+      if mount.kind == .volume, !mount.driver.isEmpty, !ContainerName.isValid(mount.source) { local.source = "" }
       local.driver = ""
       local.options = [:]
       local.details.subpath = ""

@@ -18,6 +18,8 @@ extension ExperimentReport {
       let section = sections[causes[index].sectionIndex]
       if section.plan.isReal {
         causes[index].trial = .notTried(reason: "remedies are tried only in the simulator.")
+      } else if section.plan.application.facts[finding.service]?.service.isCaptured == true {
+        causes[index].trial = .notTried(reason: "a remedy changes a stack file; give the service's file with -c.")
       } else if rank >= Self.trialLimit {
         causes[index].trial = .notTried(reason: "only the \(Self.trialLimit) worst findings are.")
       } else if let setup = try? RemedyTrial.Setup(

@@ -30,7 +30,11 @@ struct StackService: Sendable {
   let mounts: [Mount]
   /// For each config and secret, its path in the container and the user's file. An external one has no file.
   let injectedFiles: [(target: String, source: String?)]
+  /// The lowercase names under which other services on its networks find it.
+  let hostNames: [String]
+}
 
+extension StackService {
   init(named name: String, in stack: MergedStackDefinition, folder: String) {
     let definition = stack.services[name] ?? .null
     self.name = name
@@ -38,6 +42,7 @@ struct StackService: Sendable {
     self.folder = folder
     stackName = stack.name
     shortName = String(name.dropFirst(stack.name.count + 1))
+    hostNames = Self.hostNames(of: definition, names: [shortName, name])
     let keys = (definition["networks"].fields ?? []).map(\.key)
     networks = (keys.isEmpty ? ["default"] : keys).map { stack.fullName(ofKey: $0, inSection: "networks") }
     privateNetworks = networks.filter { stack.networks[$0]?["external"].bool != true }
@@ -72,11 +77,10 @@ struct StackService: Sendable {
   var labels: [(key: String, value: String)] { Self.keyValuePairs(definition["deploy"]["labels"]) }
   var containerLabels: [(key: String, value: String)] { Self.keyValuePairs(definition["labels"]) }
 
-  /// The lowercase names under which other services on its networks find it.
-  var hostNames: [String] {
+  static func hostNames(of definition: JSON, names own: [String]) -> [String] {
     let aliases = (definition["networks"].fields ?? []).flatMap { Self.stringsFromScalarOrList($0.value["aliases"]) }
     let names =
-      [shortName, name].flatMap { [$0, "tasks." + $0] } + aliases + Self.stringsFromScalarOrList(definition["hostname"])
+      own.flatMap { [$0, "tasks." + $0] } + aliases + Self.stringsFromScalarOrList(definition["hostname"])
     return names.map { $0.lowercased() }
   }
 

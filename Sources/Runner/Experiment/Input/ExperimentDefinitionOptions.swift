@@ -1,4 +1,5 @@
 import ArgumentParser
+import LabFiles
 import SimBase
 import World
 
@@ -10,7 +11,14 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
     name: [.customShort("c"), .customLong("compose-file")],
     help: ArgumentHelp("A stack file. Can be repeated.", valueName: "file"))
   var composeFiles: [String] = []
-  @Option(help: ArgumentHelp("The stack's name. (default: s)", valueName: "name")) var stack: String?
+  @Option(
+    help: ArgumentHelp(
+      "Start from the swarm that `capture` wrote to this file. Stacks are deployed on top.", valueName: "file"))
+  var from: String?
+  @Option(
+    help: ArgumentHelp(
+      "The stack's name. (default: s, or the captured stack with the same services)", valueName: "name")) var stack:
+    String?
   @Option(
     name: .shortAndLong,
     help: ArgumentHelp("A variable for the stack files. Can be repeated.", valueName: "name=value"))
@@ -21,9 +29,16 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
     help: ArgumentHelp(
       "A node label, such as 'worker1,manager1:zone=a'. Can be repeated.", valueName: "nodes:key=value"))
   var label: [String] = []
-  @Option(parsing: .unconditional, help: "The number of CPUs of each node. (default: 2)") var cpus: Int?
-  @Option(help: ArgumentHelp("The memory of each node, such as 512M or 8G. (default: 23.5G)", valueName: "size"))
-  var memory: String?
+  @Option(
+    parsing: .unconditionalSingleValue,
+    help: ArgumentHelp("The CPUs of all or some nodes. Can be repeated. (default: 2)", valueName: "[nodes:]count"))
+  var cpus: [String] = []
+  @Option(help: ArgumentHelp("Their memory, such as 512M or 8G. (default: 23.5G)", valueName: "[nodes:]size"))
+  var memory: [String] = []
+  @Option(help: ArgumentHelp("Their architecture, amd64 or arm64. (default: amd64)", valueName: "[nodes:]name"))
+  var arch: [String] = []
+  @Option(help: ArgumentHelp("Their version of Docker, 28.5 or 29.7. (default: 28.5)", valueName: "[nodes:]version"))
+  var engineVersion: [String] = []
   @Option(
     help: ArgumentHelp(
       "How long stand-ins, or one image, take to start listening. Can be repeated. (default: 2s)",
@@ -61,22 +76,27 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
   package init() {}
 
   /// Whether any flag is set that applies only to a simulated cluster.
-  package var describesSimulation: Bool { cpus != nil || memory != nil || personas != nil || !startup.isEmpty }
+  package var describesSimulation: Bool { !(cpus + memory + startup).isEmpty || personas != nil }
+
+  private var machineOptions: [(kind: MachineSetting.Kind, texts: [String])] {
+    [(.cpus, cpus), (.memory, memory), (.architecture, arch), (.engineVersion, engineVersion)]
+  }
 
   /// The options as command-line arguments, to pass to another process or to show to the user.
   package var arguments: [String] {
-    let numbers = [("--managers", managers), ("--workers", workers), ("--cpus", cpus), ("--rate", rate)].map {
+    let numbers = [("--managers", managers), ("--workers", workers), ("--rate", rate)].map {
       ($0, $1.map { String($0) })
     }
     let texts = [
-      ("--stack", stack), ("--memory", memory), ("--personas", personas), ("--for", window), ("--timeout", timeout),
+      ("--from", from), ("--stack", stack), ("--personas", personas), ("--for", window), ("--timeout", timeout),
       ("--max-outage", maxOutage), ("--max-lost", maxLost),
     ]
     let lists = [
       ("-c", composeFiles), ("--env", env), ("--label", label), ("--startup", startup), ("--fault", fault),
       ("--update-to", updateTo), ("--ignore", ignore),
     ]
-    let all = lists + (numbers + texts).map { flag, value in (flag, value.map { [$0] } ?? []) }
+    let machines = machineOptions.map { ("--" + $0.kind.rawValue, $0.texts) }
+    let all = lists + machines + (numbers + texts).map { flag, value in (flag, value.map { [$0] } ?? []) }
     return (file.map { [$0] } ?? []) + all.flatMap { flag, values in values.flatMap { [flag, $0] } }
   }
 
@@ -91,12 +111,39 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
     }) ?? [
       ExperimentSpec()
     ] {
-      try applyClusterOptions(to: &spec)
-      try applyStackOptions(to: &spec)
-      try applyScenarioOptions(to: &spec)
-      plans.append(try ExperimentPlan(spec, input, isReal: isReal))
+      try apply(to: &spec)
+      if isReal,
+        spec.machines.contains(where: {
+          $0.daemonFlag.hasPrefix("--lab-arch") || $0.daemonFlag.hasPrefix("--lab-engine")
+        })
+      {
+        throw .badInput(
+          "real engines have their own version and architecture; leave those settings out with --backend.")
+      }
+      if let path = spec.capturedFile {
+        if isReal { throw .badInput("a captured swarm runs only in the simulator; leave out --from or --backend.") }
+        spec.captured = try input.readCapturedSwarm(path)
+      }
+      let plan = try ExperimentPlan(spec, input, isReal: isReal)
+      if let path = spec.capturedFile, spec.stacks.isEmpty,
+        plan.restore?.idleServices.isSuperset(of: plan.services) == true
+      {
+        throw .cannotTell("\(path) has no running service to watch. Add a stack with -c stack.yml.")
+      }
+      plans.append(plan)
     }
     return plans
+  }
+
+  /// Overrides a spec's settings with those of the flags.
+  func apply(to spec: inout ExperimentSpec) throws(ExperimentError) {
+    spec.capturedFile = from ?? spec.capturedFile
+    if spec.capturedFile != nil, managers != nil || workers != nil || spec.hasNodeCounts {
+      throw .badInput("a captured swarm has its own nodes; leave out the numbers of managers and workers.")
+    }
+    try applyClusterOptions(to: &spec)
+    try applyStackOptions(to: &spec)
+    try applyScenarioOptions(to: &spec)
   }
 
   private func applyClusterOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
@@ -104,12 +151,10 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
       try Self.validateRange(of: managers, flag: "--managers", in: ExperimentSpec.managerCounts) ?? spec.managers
     spec.workers =
       try Self.validateRange(of: workers, flag: "--workers", in: ExperimentSpec.workerCounts) ?? spec.workers
-    spec.cpus = try Self.validateRange(of: cpus, flag: "--cpus", in: 1...1_024) ?? spec.cpus
-    if let memory {
-      guard let bytes = ExperimentSpec.parseMemorySize(memory) else {
-        throw .badInput("--memory \(memory): write a size such as 512M or 8G.")
+    for (kind, texts) in machineOptions {
+      do { spec.machines += try texts.map { try MachineSetting(kind, option: $0) } } catch {
+        throw .badInput("\(error)")
       }
-      spec.memoryBytes = bytes
     }
     for text in label {
       guard let match = text.wholeMatch(of: /([^:=]+)[:=]([^=]+)=(.*)/) else {
@@ -126,6 +171,10 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
       spec.stacks = [ExperimentSpec.Stack(name: spec.stacks.first?.name ?? "s", files: composeFiles)]
     }
     if let stack, !spec.stacks.isEmpty { spec.stacks[0].name = stack }
+    if stack != nil, spec.capturedFile != nil, spec.stacks.isEmpty, updateTo.isEmpty, spec.updateFiles.isEmpty {
+      throw .badInput("--stack names the stack of -c or --update-to. To leave captured services out, use --ignore.")
+    }
+    spec.stackName = stack ?? spec.stackName
     spec.ignoredServices += ignore
     spec.personas = personas ?? spec.personas
     for text in env {

@@ -1,3 +1,4 @@
+import LabFiles
 import SimBase
 import World
 import YAML
@@ -8,7 +9,8 @@ package struct ExperimentFileParser {
   private var spec: ExperimentSpec = ExperimentSpec()
 
   private static let keys: [String] = [
-    "cluster", "stacks", "env", "personas", "startup", "seeds", "for", "rate", "timeout", "probes", "thresholds",
+    "from", "engine-version", "cluster", "stacks", "env", "personas", "startup", "seeds", "for", "rate", "timeout",
+    "probes", "thresholds",
     "application", "ignore", "update-to", "scenarios", "variants",
   ]
 
@@ -49,8 +51,13 @@ package struct ExperimentFileParser {
     for (key, value) in keys.flatMap({ key in pairs.filter { $0.key == key } }) {
       if value.isNull, !Self.listKeys.contains(key) { continue }
       switch key {
+      case "engine-version": try readMachineSettings(.engineVersion, from: value)
       case "cluster": try readCluster(value)
-      case "stacks": spec.stacks = try parseStacks(value)
+      case "from": spec.capturedFile = resolvePath(try value.stringValue())
+      case "stacks":
+        spec.stacks = try parseStacks(value)
+        // Update steps take the first stack's name while the file is read, so it must not change afterwards.
+        spec.stackName = spec.stacks.first?.name
       case "env": for (name, text) in try value.keyValueStrings() { spec.variables[name] = text }
       case "personas": spec.personas = resolvePath(try value.stringValue())
       case "startup" where value.isText: spec.startups[""] = try Self.parseDuration(value)
@@ -86,13 +93,14 @@ package struct ExperimentFileParser {
   private mutating func readCluster(_ field: YAMLField) throws(YAMLFileError) {
     for (key, value) in try field.pairs() {
       if value.isNull, !Self.listKeys.contains(key) { continue }
+      if key == "managers" || key == "workers" { spec.hasNodeCounts = true }
       switch key {
       case "managers": spec.managers = try value.intValue(in: ExperimentSpec.managerCounts)
       case "workers": spec.workers = try value.intValue(in: ExperimentSpec.workerCounts)
-      case "cpus": spec.cpus = try value.intValue(in: 1...1_024)
-      case "memory":
-        spec.memoryBytes = ExperimentSpec.parseMemorySize(try value.stringValue())
-        if spec.memoryBytes == nil { throw value.validationError("write a size such as 512M or 8G.") }
+      case "cpus": try readMachineSettings(.cpus, from: value)
+      case "memory": try readMachineSettings(.memory, from: value)
+      case "arch": try readMachineSettings(.architecture, from: value)
+      case "engine-version": try readMachineSettings(.engineVersion, from: value)
       case "labels":
         spec.labels = []
         for (nodes, labels) in try value.pairs() {
@@ -100,7 +108,22 @@ package struct ExperimentFileParser {
             ExperimentSpec.NodeLabel(nodes: nodes, key: $0.key, value: $0.value, origin: labels.origin)
           }
         }
-      default: throw value.unknownKeyError(validKeys: ["managers", "workers", "cpus", "memory", "labels"])
+      default:
+        throw value.unknownKeyError(validKeys: [
+          "managers", "workers", "cpus", "memory", "arch", "engine-version", "labels",
+        ])
+      }
+    }
+  }
+
+  /// Reads one value for all nodes, or a mapping from nodes to values.
+  private mutating func readMachineSettings(_ kind: MachineSetting.Kind, from field: YAMLField) throws(YAMLFileError) {
+    var entries: [(nodes: NodeSelection?, field: YAMLField)] = [(nil, field)]
+    if case .mapping = field.node.content { entries = try field.pairs().map { (NodeSelection($0.key), $0.value) } }
+    for (nodes, field) in entries {
+      let text = try field.stringValue()
+      do { spec.machines.append(try MachineSetting(kind, value: text, nodes: nodes, origin: field.origin)) } catch {
+        throw field.validationError(String("\(error)".trimmingPrefix(field.origin + ": ")))
       }
     }
   }

@@ -1,3 +1,6 @@
+import Capture
+import EngineTypes
+import LabFiles
 import SimBase
 import World
 
@@ -33,10 +36,22 @@ package struct ExperimentSpec: Sendable {
   package var variant: String = ""
   package var managers: Int = 3
   package var workers: Int = 3
-  package var cpus: Int?
-  package var memoryBytes: UInt64?
+  /// Whether the experiment's file sets `managers` or `workers`.
+  var hasNodeCounts: Bool = false
+  /// The size, architecture and Docker version of the nodes. A later setting overrides an earlier one.
+  package var machines: [MachineSetting] = []
   package var labels: [NodeLabel] = []
   package var stacks: [Stack] = []
+  /// The name that the user gave the first stack. Without one, it is `s`, or the captured stack that its files describe.
+  var stackName: String?
+  /// The swarm from which the experiment starts, in place of new nodes. `stacks` are deployed on top of it.
+  package var captured: CapturedSwarm?
+  /// The file that `captured` was read from.
+  package var capturedFile: String?
+  /// The specs, in the Engine API's shape, that a scenario will send. Their images and bind sources are supplied.
+  var plannedServices: [JSON] = []
+  /// The images that the captured swarm's registries are known to lack.
+  var missingImages: [String] = []
   /// Variables for the stack files. They take precedence over the environment.
   package var variables: SortedMap<String, String> = [:]
   package var personas: String?
@@ -73,21 +88,14 @@ package struct ExperimentSpec: Sendable {
   package init() {}
 
   /// The stack that the standard rolling update deploys; nil for a forced update.
-  var updateStack: Stack? { updateFiles.isEmpty ? nil : Stack(name: stacks[0].name, files: updateFiles) }
+  var updateStack: Stack? {
+    updateFiles.isEmpty ? nil : Stack(name: stacks.first?.name ?? stackName ?? "s", files: updateFiles)
+  }
 
   /// The stacks that the scenarios' update steps deploy after the initial deployment.
   var laterStacks: [Stack] {
     let named = scenarios.flatMap(\.steps).compactMap { if case .update(let stack) = $0.action { stack } else { nil } }
     return named + [updateStack].compactMap { $0 }
-  }
-
-  /// Parses a memory size as written in a stack file: `512M`, `8G`, `8GiB`. Units are powers of 1024.
-  package static func parseMemorySize(_ text: String) -> UInt64? {
-    guard let match = text.lowercased().wholeMatch(of: /(\d{1,15}(?:\.\d+)?) ?([kmgt]?)i?b?/),
-      let count = Double(match.1)
-    else { return nil }
-    let bytes = count * Double(1 << (10 * (["", "k", "m", "g", "t"].firstIndex(of: match.2) ?? 0)))
-    return (1e6...1e15).contains(bytes) ? UInt64(bytes) : nil
   }
 }
 

@@ -1,3 +1,4 @@
+import Capture
 import DockerCLI
 import EngineTypes
 import SimBase
@@ -41,6 +42,17 @@ package final class ExperimentInputReader {
     self.recorded = recorded
   }
 
+  /// The folder of the files that a captured swarm provides. No path that begins with it reaches this machine, whatever
+  /// `..` follows.
+  static let capturedFolder: String = "/swarmlab-capture"
+
+  /// Adds a file to `capturedFolder`, and returns its path.
+  func addCapturedFile(_ content: [UInt8], named name: String) -> String {
+    let path = Self.capturedFolder + "/" + name
+    recorded.files[path] = content
+    return path
+  }
+
   func absolutePath(_ path: String) -> String {
     cleanPath(path.hasPrefix("/") ? path : recorded.workingDirectory + "/" + path)
   }
@@ -55,7 +67,18 @@ package final class ExperimentInputReader {
 
   /// Reads a file. Returns nil if it is larger than `limit` bytes, or is not a regular file.
   func readFile(_ path: String, atMost limit: Int) -> [UInt8]? {
-    size(absolutePath(path)) ?? .max <= limit ? try? readFile(path) : nil
+    if path.hasPrefix(Self.capturedFolder) { return recorded.files[path].flatMap { $0.count <= limit ? $0 : nil } }
+    return size(absolutePath(path)) ?? .max <= limit ? try? readFile(path) : nil
+  }
+
+  /// Reads and validates the file of a captured swarm.
+  func readCapturedSwarm(_ path: String) throws(ExperimentError) -> CapturedSwarm {
+    if size(absolutePath(path)) ?? 0 > CapturedSwarm.byteLimit {
+      throw .badInput("\(path) is larger than the limit of \(CapturedSwarm.byteLimit >> 20) MiB for a captured swarm.")
+    }
+    let bytes: [UInt8]
+    do { bytes = try readFile(path) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
+    do { return try CapturedSwarm(bytes: bytes, source: path) } catch { throw .badInput("\(error)") }
   }
 
   /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
@@ -72,6 +95,7 @@ package final class ExperimentInputReader {
 
   /// Returns the names of a folder's entries, or nil if the folder does not exist.
   func listFolder(_ folder: String) -> [String]? {
+    if folder.hasPrefix(Self.capturedFolder) { return nil }
     let folder = absolutePath(folder)
     if let machine, machine.isFolder(folder) { recorded.folders[folder] = machine.listDirectory(folder) }
     return recorded.folders[folder]

@@ -13,11 +13,24 @@ package struct ExperimentNodePlan: Sendable {
     var labels: SortedMap<String, String> = [:]
     var engineLabels: SortedMap<String, String> = [:]
     var genericResources: SortedMap<String, Int64> = [:]
+    /// The `dockerd` flags that give the machine its size, architecture and version.
+    var flags: [String] = []
+    /// The node's ID in a captured swarm; nil for a new node, as are `hostname` and `address`.
+    var capturedID: String?
+    var hostname: String?
+    var address: String?
+    var availability: String = "active"
+    /// Whether the node was down in the captured swarm, and is therefore powered off.
+    var isDown: Bool = false
+
+    var daemonArguments: [String] {
+      flags + engineLabels.map { "--label=\($0)=\($1)" }
+        + genericResources.map { "--node-generic-resource=\($0)=\($1)" }
+    }
   }
 
   private(set) var nodes: [Node]
   package let managers: Int
-  private let sizeFlags: [String]
   /// The node labels that divide the cluster into zones.
   private(set) var zoneKeys: [String] = []
   /// One line for the report about each host name, label or resource that was added to satisfy the stacks.
@@ -33,8 +46,6 @@ package struct ExperimentNodePlan: Sendable {
     nodes =
       (0..<spec.managers).map { Node(name: "manager\($0 + 1)", isManager: true) }
       + (0..<spec.workers).map { Node(name: "worker\($0 + 1)", isManager: false) }
-    sizeFlags =
-      (spec.cpus.map { ["--lab-cpus=\($0)"] } ?? []) + (spec.memoryBytes.map { ["--lab-memory=\($0)"] } ?? [])
     let onManager = [try? PlacementConstraint("node.role == manager")].compactMap { $0 }
     let rules = stackServices.map { service in
       let own = Self.constraints(of: service)
@@ -42,21 +53,7 @@ package struct ExperimentNodePlan: Sendable {
     }
     let firstNames = nodes.map(\.name)
     if supplies { for own in rules { assignRequiredHostname(for: own, allConstraints: rules.flatMap { $0 }) } }
-    for label in spec.labels {
-      let meant = nodes.indices.filter { index in
-        label.nodes.split(separator: ",").contains { pattern in
-          [nodes[index].name, firstNames[index]].contains {
-            FaultParser.matchesGlob(pattern: String(pattern), name: $0)
-          }
-        }
-      }
-      if meant.isEmpty {
-        throw .badInput(
-          "\(label.origin): no node is called '\(label.nodes)'. There are \(nodes.map(\.name).joined(separator: ", "))."
-        )
-      }
-      for index in meant { nodes[index].labels[label.key] = label.value }
-    }
+    try applySettings(of: spec, firstNames: firstNames)
     let given = spec.labels.map { "node.labels." + $0.key }
     // Services with one replica first: a label that pins one of them is usually on one node only.
     // Among those, the ones with more constraints come first, so that a shared label goes where all can use it.
@@ -72,17 +69,60 @@ package struct ExperimentNodePlan: Sendable {
     recordLabelAssumptions(userLabelKeys: given)
   }
 
+  /// Plans the nodes of a captured swarm, which get only what the user asks for.
+  init(_ spec: ExperimentSpec, captured: [Node], services: [StackService]) throws(ExperimentError) {
+    nodes = captured
+    managers = captured.count(where: \.isManager)
+    try applySettings(of: spec, firstNames: captured.map(\.name))
+    findOrAssignZoneLabels(services: services.map(\.definition))
+  }
+
+  /// Gives the nodes the user's settings and labels, which may name a node by its name before any renaming.
+  private mutating func applySettings(of spec: ExperimentSpec, firstNames: [String]) throws(ExperimentError) {
+    do { try spec.machines.validateNodes(Set(firstNames + nodes.map(\.name)).sorted()) } catch {
+      throw .badInput("\(error)")
+    }
+    for (index, node) in nodes.enumerated() where !spec.machines.isEmpty {
+      let own = spec.machines.filter { $0.nodes?.contains(node.name) == true }.map(\.daemonFlag)
+      nodes[index].flags =
+        (node.flags + spec.machines.flags(ofNode: firstNames[index]) + own).withoutOverriddenMachineFlags
+    }
+    assumptions += Set(spec.machines.compactMap(\.notice)).sorted().map { String($0.dropLast()) }
+    for label in spec.labels {
+      let meant = nodes.indices.filter { index in
+        label.nodes.split(separator: ",").contains { pattern in
+          [nodes[index].name, firstNames[index]].contains {
+            FaultParser.matchesGlob(pattern: String(pattern), name: $0)
+          }
+        }
+      }
+      if meant.isEmpty {
+        throw .badInput(
+          "\(label.origin): no node is called '\(label.nodes)'. There are \(nodes.map(\.name).joined(separator: ", "))."
+        )
+      }
+      for index in meant { nodes[index].labels[label.key] = label.value }
+    }
+  }
+
   /// The nodes with their addresses and engine flags.
   package var machines: [WorldConfiguration.NodeConfiguration] {
-    zip(nodes, InitialLabNodes.formed(managers: managers, workers: nodes.count - managers).all).map {
-      WorldConfiguration.NodeConfiguration(name: $0.name, ip: $1.address, daemon: daemonFlags(of: $0))
+    let captured = nodes.compactMap(\.address)
+    let addresses =
+      captured.isEmpty
+      ? InitialLabNodes.formed(managers: managers, workers: nodes.count - managers).all.map(\.address) : captured
+    return zip(nodes, addresses).map { node, address in
+      WorldConfiguration.NodeConfiguration(
+        name: node.name, ip: address, daemon: (try? DaemonFlags(arguments: node.daemonArguments)) ?? DaemonFlags())
     }
   }
 
   /// Returns the names of the nodes that meet a service's constraints.
   func eligibleNodeNames(for service: StackService) -> [String] {
     let rules = Self.constraints(of: service)
-    return nodes.filter { node in rules.allSatisfy { $0.isSatisfied(byPlannedNode: node) } }.map(\.name)
+    return nodes.filter { node in
+      !node.isDown && node.availability != "drain" && rules.allSatisfy { $0.isSatisfied(byPlannedNode: node) }
+    }.map(\.name)
   }
 
   func taskCount(of service: StackService) -> Int {
@@ -93,14 +133,6 @@ package struct ExperimentNodePlan: Sendable {
     (service.definition["deploy"]["placement"]["constraints"].array ?? []).compactMap {
       try? PlacementConstraint($0.string ?? "")
     }
-  }
-
-  private func daemonFlags(of node: Node) -> DaemonFlags {
-    let labels = node.engineLabels.map { "--label=\($0)=\($1)" }
-    return
-      (try? DaemonFlags(
-        arguments: sizeFlags + labels + node.genericResources.map { "--node-generic-resource=\($0)=\($1)" }))
-      ?? DaemonFlags()
   }
 
   private static func replicaCount(_ service: JSON) -> Int {
@@ -166,13 +198,13 @@ package struct ExperimentNodePlan: Sendable {
     }
   }
 
-  /// Finds the labels that define zones. If a service spreads over a label that no node has, assigns three zones.
+  /// Finds the labels that define zones. If a service spreads over a label that no new node has, assigns three zones.
   private mutating func findOrAssignZoneLabels(services: [JSON]) {
     let spreads = services.flatMap { $0["deploy"]["placement"]["preferences"].array ?? [] }.compactMap {
       $0["spread"].string
     }
     let spreadKeys = spreads.filter { $0.hasPrefix("node.labels.") }.map { String($0.dropFirst(12)) }
-    for key in spreadKeys where !nodes.contains(where: { $0.labels.contains(key) }) {
+    for key in spreadKeys where !nodes.contains(where: { $0.labels.contains(key) || $0.capturedID != nil }) {
       for index in nodes.indices { nodes[index].labels[key] = ["a", "b", "c"][index % 3] }
     }
     let usual = ["zone", "az", "rack", "dc", "datacenter", "region", "site"]
@@ -210,7 +242,8 @@ extension PlacementConstraint {
     let actual: String? =
       switch key {
       case "node.role": node.isManager ? "manager" : "worker"
-      case "node.hostname": node.name
+      case "node.hostname": node.hostname ?? node.name
+      case "node.id": node.capturedID
       default: label.map { node[keyPath: $0.table][$0.key] ?? "" }
       }
     return actual.map(isSatisfied) ?? true

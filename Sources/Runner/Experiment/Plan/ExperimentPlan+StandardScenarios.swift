@@ -11,17 +11,25 @@ extension ExperimentPlan {
 
   var standardScenarios: [FaultScenario] {
     let lose = nodeLossVerb.word
+    let nodes = cluster.nodes.filter { !$0.isDown }
+    let idle = restore?.idleServices ?? []
     let zones = cluster.zoneKeys.flatMap { key in
-      Set(cluster.nodes.compactMap { $0.labels[key] }).sorted().map { "\(key)=\($0)" }
+      Set(nodes.compactMap { $0.labels[key] }).sorted().map { "\(key)=\($0)" }
     }
-    var all = cluster.nodes.map { FaultScenario("lose \($0.name)", .fault([lose, $0.name]), namesOneNode: true) }
+    var all = nodes.map { FaultScenario("lose \($0.name)", .fault([lose, $0.name]), namesOneNode: true) }
     all.append(FaultScenario("lose the leader", .fault([lose, "leader"]), namesOneNode: true))
     all += zones.map { FaultScenario("lose \($0)", .fault([lose, "label:" + $0])) }
     all.append(FaultScenario("a lost node comes back", .temporaryNodeLoss))
     all.append(FaultScenario("drain a node", .drain(nil), namesOneNode: true))
-    if cluster.nodes.count > 1 { all.append(FaultScenario("reboot each node in turn", .rollingReboot)) }
-    if cluster.managers > 2 || spec.workers > 0 { all.append(FaultScenario("partition", .partition)) }
-    all += services.map { FaultScenario("kill a task of \($0)", .fault([FaultVerb.killTask.word, "one(\($0))"])) }
+    if nodes.count > 1, restore?.isAutolocked != true {
+      all.append(FaultScenario("reboot each node in turn", .rollingReboot))
+    }
+    if cluster.managers > 2 || nodes.contains(where: { !$0.isManager }) {
+      all.append(FaultScenario("partition", .partition))
+    }
+    all += services.filter { !idle.contains($0) }.map {
+      FaultScenario("kill a task of \($0)", .fault([FaultVerb.killTask.word, "one(\($0))"]))
+    }
     return all + [rollingUpdate]
   }
 }

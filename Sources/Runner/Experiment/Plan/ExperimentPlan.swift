@@ -1,5 +1,6 @@
 import DockerCLI
 import EngineTypes
+import Personas
 import SimBase
 import World
 
@@ -12,6 +13,10 @@ package struct ExperimentPlan: Sendable {
   package private(set) var scenarios: [FaultScenario] = []
   /// Whether the experiment runs on real engines, with real images.
   let isReal: Bool
+  /// The captured swarm from which runs start; nil if they start from new nodes.
+  let restore: RestorePlan?
+  /// The images, programs and outside servers of the simulated cluster.
+  package private(set) var catalog: ImagePersonaCatalog
   let application: ApplicationDescription
   let supplies: StackPrerequisites
   let suppliedProxy: GeneratedTraefikStack?
@@ -32,9 +37,15 @@ package struct ExperimentPlan: Sendable {
   private let generatedFiles: SortedMap<String, [String]>
 
   package init(_ spec: ExperimentSpec, _ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError) {
-    if spec.stacks.allSatisfy(\.files.isEmpty) {
+    if spec.captured == nil, spec.stacks.allSatisfy(\.files.isEmpty) {
       throw .badInput("there is no stack: add -c stack.yml, or `stacks:` to the experiment's file.")
     }
+    var spec = spec
+    let restore = try spec.captured.map { swarm throws(ExperimentError) in
+      try RestorePlan(swarm, providingConfigsTo: input)
+    }
+    let stackNotes = try restore?.complete(&spec, reading: input) ?? []
+    self.restore = restore
     self.spec = spec
     self.isReal = isReal
     let host = ExperimentDockerCLIEnvironment(input, variables: spec.variables)
@@ -45,19 +56,30 @@ package struct ExperimentPlan: Sendable {
     for stack in spec.laterStacks { later.append(try LoadedStack(stack, in: host, reading: input)) }
     versions = SortedMap(deployed.map { ($0.definition.name, $0.definition.version) })
 
-    let own = deployed.flatMap(\.services)
-    var facts = own.filter(\.keepsRunning).map { CatalogedService($0, reading: input) }
+    let written = deployed.flatMap(\.services)
+    let own =
+      written + (restore?.stackServices ?? []).filter { service in !written.contains { $0.name == service.name } }
+    let noFiles = ExperimentInputReader(RecordedExperimentInput())
+    var facts = own.filter(\.keepsRunning).map { CatalogedService($0, reading: $0.isCaptured ? noFiles : input) }
     suppliedProxy =
-      isReal || facts.contains(where: \.isTraefik) ? nil : GeneratedTraefikStack(for: own.filter(\.keepsRunning))
+      isReal || restore != nil || facts.contains(where: \.isTraefik)
+      ? nil : GeneratedTraefikStack(for: own.filter(\.keepsRunning))
     if let suppliedProxy { facts += try suppliedProxy.loadProxyServices(in: host, reading: input) }
-    let all = own + later.flatMap(\.services)
+    let planned = spec.plannedServices.map { CapturedService(["Spec": $0], tasks: [], usableNodes: []) }
+    let plannedServices = planned.map { StackService($0, networks: [:], configFiles: [:]) }
+    let all = own + later.flatMap(\.services) + plannedServices
     let managerServices = facts.filter(\.needsManager).map(\.service.name)
-    let cluster = try ExperimentNodePlan(spec, services: all, managerServices: managerServices, supplies: !isReal)
+    let cluster =
+      if let restore { try ExperimentNodePlan(spec, captured: restore.nodes, services: all) } else {
+        try ExperimentNodePlan(spec, services: all, managerServices: managerServices, supplies: !isReal)
+      }
     let application = try ApplicationDescription(of: facts, spec: spec, taskCount: cluster.taskCount, reading: input)
     self.cluster = cluster
     self.application = application
     services = own.filter { $0.keepsRunning && !application.ignored.contains($0.name) }.map(\.name).sorted()
-    if services.isEmpty { throw .cannotTell("\(spec.stacks[0].files[0]) has no service that keeps running.") }
+    if services.isEmpty, restore == nil {
+      throw .cannotTell("\(spec.stacks[0].files[0]) has no service that keeps running.")
+    }
 
     let entryPoints = try EntryPointProbePlan(of: application, spec: spec)
     probes = entryPoints.probes
@@ -67,13 +89,17 @@ package struct ExperimentPlan: Sendable {
     images = try StandInImagePlan(
       spec, images: isReal ? [] : all.map(\.image), application: application,
       standIns: Self.standInBehaviors(for: application, probes: probes), outsideServers: supplies.servers, input)
-    let pluginNotes = isReal ? [] : deployed.flatMap { Self.replacePluginVolumesWithLocal(of: $0, in: host) }
+    catalog = images.catalog
+    catalog.captured = restore?.environment(
+      laterImages: all.map(\.image) + planned.map(\.image), missingImages: spec.missingImages)
+    let pluginNotes =
+      isReal || restore != nil ? [] : deployed.flatMap { Self.replacePluginVolumesWithLocal(of: $0, in: host) }
     files = input.recorded
     substitutes = host.substitutes
     generatedFiles = host.generatedFiles
 
     let unset = Set((deployed + later).flatMap(\.unsetVariables)).sorted()
-    assumptions = applicationAssumptions + cluster.assumptions + supplies.assumptions + pluginNotes
+    assumptions = stackNotes + applicationAssumptions + cluster.assumptions + supplies.assumptions + pluginNotes
     assumptions += host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" } + images.assumptions
     assumptions += unset.map { "the variable \($0) is not set, so it has its default or is empty" }
     gaps = own.filter { !$0.keepsRunning }.map { "\($0.name) is a job or has no replicas, and is not watched" }
@@ -81,6 +107,9 @@ package struct ExperimentPlan: Sendable {
     gaps += facts.compactMap { fact in fact.known.note.map { "\(fact.service.name): \($0.dropLast())" } }
     try chooseScenarios()
   }
+
+  /// The settings with which the swarm is initialised, as fields of `POST /swarm/init`.
+  package var initSettings: [JSON.Field] { restore?.initSettings ?? [] }
 
   /// Returns the scenario's title in reports, which includes the variant's name.
   package func title(of scenario: FaultScenario) -> String {
@@ -105,9 +134,12 @@ package struct ExperimentPlan: Sendable {
   {
     var changed = spec
     // The nodes keep their labels. Otherwise a second replica would get a guessed label on a second node.
-    changed.labels = cluster.nodes.flatMap { node in
-      node.labels.map { ExperimentSpec.NodeLabel(nodes: node.name, key: $0.key, value: $0.value, origin: "--label") }
-    }
+    changed.labels =
+      restore != nil
+      ? spec.labels
+      : cluster.nodes.flatMap { node in
+        node.labels.map { ExperimentSpec.NodeLabel(nodes: node.name, key: $0.key, value: $0.value, origin: "--label") }
+      }
     for finding in findings {
       guard let service = application.facts[finding.service]?.service else { continue }
       changed.overrides[service.stackName, default: emptyOverrideFile(forStack: service.stackName)]
@@ -134,6 +166,10 @@ package struct ExperimentPlan: Sendable {
     scenarios = spec.scenarios.isEmpty ? standardScenarios : spec.scenarios
     if spec.scenarios.isEmpty, cluster.zoneKeys.isEmpty {
       gaps.append("no zone is lost, as the nodes have none: add --label 'worker1,manager1:zone=a' and so on")
+    }
+    if spec.scenarios.isEmpty, restore?.isAutolocked == true {
+      gaps.append(
+        "the nodes are not rebooted in turn, as the swarm is autolocked and each manager would wait for its key")
     }
     for step in scenarios.flatMap(\.steps) {
       guard case .below(let name, _)? = step.trigger, !services.contains(name) else { continue }

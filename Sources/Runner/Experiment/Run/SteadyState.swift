@@ -21,18 +21,46 @@ package struct SteadyState: Sendable {
   private(set) var nodeNames: SortedMap<String, String> = [:]
   let view: SwarmStateSnapshot
 
-  private static let timeout: Duration = .minutes(10)
-  private static let stablePeriod: Duration = .seconds(10)
+  static let timeout: Duration = .minutes(10)
+  static let stablePeriod: Duration = .seconds(10)
   private static let traefikPeriod: Duration = .seconds(15)
-  private static let manager: HostID = HostID(0)
+  static let manager: HostID = HostID(0)
 
   package init(of plan: ExperimentPlan, on backend: any ExperimentBackend, seed: UInt64) throws(ExperimentError) {
-    nodeNames = try Self.labelNodes(of: plan, on: backend)
+    if plan.restore != nil {
+      let differences = try plan.restoreCapturedSwarm(on: backend)
+      try Self.deployStacks(of: plan, on: backend)
+      if !plan.spec.stacks.isEmpty { try Self.awaitEndOfDeployment(of: plan, on: backend) }
+      try self.init(observing: plan, on: backend, manager: Self.manager, seed: seed)
+      gaps = differences + gaps
+      return
+    }
+    let names = try Self.labelNodes(of: plan, on: backend)
+    try plan.copyBindSources(to: backend)
     try Self.deployStacks(of: plan, on: backend)
-    replicas = try Self.awaitReplicas(of: plan.services, on: backend, nodeNames: nodeNames)
+    let replicas = try Self.awaitReplicas(of: plan.services, on: backend, nodeNames: names)
+    try self.init(plan, replicas: replicas, nodeNames: names, on: backend, manager: Self.manager, seed: seed)
+  }
+
+  /// Takes a swarm as it is, however degraded. What does not work before any fault is reported, and not measured.
+  package init(observing plan: ExperimentPlan, on backend: any ExperimentBackend, manager: HostID, seed: UInt64)
+    throws(ExperimentError)
+  {
+    let (replicas, notes) = Self.servingReplicas(of: plan, on: backend, from: manager)
+    let names = try plan.nodeNames(on: backend, at: manager)
+    try self.init(plan, replicas: replicas, nodeNames: names, on: backend, manager: manager, seed: seed)
+    gaps = notes + gaps
+  }
+
+  private init(
+    _ plan: ExperimentPlan, replicas: SortedMap<String, Int>, nodeNames: SortedMap<String, String>,
+    on backend: any ExperimentBackend, manager: HostID, seed: UInt64
+  ) throws(ExperimentError) {
+    self.replicas = replicas
+    self.nodeNames = nodeNames
     try backend.advanceTime(until: backend.now + Self.delayBeforeFaults(of: plan, seed: seed))
-    view = try SwarmStateSnapshot(on: backend, at: Self.manager, nodeNames: nodeNames)
-    let selection = try UsableProbes(from: testProbes(plan.probes, on: backend))
+    view = try SwarmStateSnapshot(on: backend, at: manager, nodeNames: nodeNames)
+    let selection = try UsableProbes(from: testProbes(plan.probes, on: backend), acceptsFailures: plan.restore != nil)
     probes = selection.probes
     gaps = selection.gaps
     unmeasured = selection.unmeasured
@@ -54,7 +82,7 @@ package struct SteadyState: Sendable {
       + rng.duration(in: .zero ..< .seconds(1))
   }
 
-  /// Returns the first node that is not excluded, as the target of a probe. For a host-mode port, the node must also
+  /// Returns the first ready node that is not excluded, as the target of a probe. For a host-mode port, the node must also
   /// run a task of the service.
   func probeTargetNode(
     of probe: AvailabilityProbe, excluding excludedNodes: Set<HostID>, on backend: any ExperimentBackend
@@ -62,8 +90,8 @@ package struct SteadyState: Sendable {
     -> HostID
   {
     let names = backend.firstNodeNames
-    let holders = view.runningNodeNames(of: probe.service)
-    let candidates = names.indices.filter { !probe.isHostMode || holders.contains(names[$0]) }.map { HostID($0) }
+    let holders = probe.isHostMode ? view.runningNodeNames(of: probe.service) : view.readyNodeNames
+    let candidates = names.indices.lazy.filter { holders.contains(names[$0]) }.map { HostID($0) }
     return candidates.first { !excludedNodes.contains($0) } ?? candidates.first ?? Self.manager
   }
 
@@ -73,11 +101,8 @@ package struct SteadyState: Sendable {
       String, String
     >
   {
-    var names = SortedMap<String, String>()
-    for node in try backend.callEngineAPI(method: "GET", path: "/nodes", at: manager).array ?? [] {
-      let id = node["ID"].string ?? ""
-      let name = node["Description"]["Hostname"].string ?? ""
-      names[id] = name
+    let names = try plan.nodeNames(on: backend, at: manager)
+    for (id, name) in names {
       guard let labels = plan.cluster.nodes.first(where: { $0.name == name })?.labels, !labels.isEmpty else { continue }
       let host = plan.makeCLIHost(on: backend.makeEngineClient(at: manager))
       try host.runDocker(["node", "update", id] + labels.flatMap { ["--label-add", "\($0)=\($1)"] })
@@ -86,9 +111,6 @@ package struct SteadyState: Sendable {
   }
 
   private static func deployStacks(of plan: ExperimentPlan, on backend: any ExperimentBackend) throws(ExperimentError) {
-    for node in backend.firstNodeNames where !plan.supplies.files.isEmpty {
-      do { try backend.applyFileChanges(plan.supplies.files, toNode: node) } catch { throw .cannotTell("\(error)") }
-    }
     let data = JSON.string(Base64.encode(PlaceholderFile.contents))
     let objects: [(kind: String, names: [String], field: JSON.Field)] = [
       ("networks", plan.supplies.networks, .init("Driver", "overlay")),

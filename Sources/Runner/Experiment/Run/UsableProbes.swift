@@ -15,9 +15,12 @@ struct UsableProbes {
   private(set) var gaps: [String] = []
   /// A report line for each entry point that is left out, or whose probe does not reach the application.
   private(set) var unmeasured: [String] = []
+  private let acceptsFailures: Bool
 
-  /// Keeps the probes that passed their test. Throws if a published port failed for a reason that cannot be ignored.
-  init(from trials: [ProbePreflightResult]) throws(ExperimentError) {
+  /// Keeps the probes that passed their test. Throws if a published port failed for a reason that cannot be ignored,
+  /// unless `acceptsFailures` is true.
+  init(from trials: [ProbePreflightResult], acceptsFailures: Bool = false) throws(ExperimentError) {
+    self.acceptsFailures = acceptsFailures
     probes = trials.filter { $0.loss == nil }.map(\.probe)
     for trial in trials {
       guard let loss = trial.loss else { continue }
@@ -62,6 +65,8 @@ struct UsableProbes {
     } else if probe.origin.isEmpty, hasRoutes, loss.isServerError {
       // The routes of this proxy are probed, or reported, one by one.
       gaps.append("\(probe.name) is not probed: \(loss)")
+    } else if acceptsFailures {
+      unmeasured.append("\(probe.name) is not probed, as it fails before any fault: \(loss)")
     } else {
       throw .cannotTell(
         "no steady state: requests to \(probe.name) fail before any fault: \(loss). Check that the service listens on the "

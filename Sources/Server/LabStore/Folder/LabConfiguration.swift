@@ -115,6 +115,7 @@ extension LabConfiguration {
       if isConfined { $0.field("confined", true) }
       if let real { $0.field("real") { real.write(to: &$0) } }
       if catalog.enforcesStartChecks { $0.field("startChecks", true) }
+      if let captured = catalog.captured { $0.field("captured") { $0.writeValue(captured.json) } }
       if catalog.isStrict { $0.field("strictImages", true) }
       if !catalog.preloaded.isEmpty { $0.field("preloadedImages", catalog.preloaded) }
       if !catalog.outsideServers.isEmpty { $0.field("outsideServers", catalog.outsideServers) }
@@ -196,6 +197,7 @@ extension LabConfiguration {
       return nil
     }
     catalog.enforcesStartChecks = document["startChecks"].bool ?? false
+    catalog.captured = CapturedEnvironment(json: document["captured"])
     catalog.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
     catalog.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
     for startup in document["startups"].array ?? [] {

@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 import SwarmModel
 
@@ -51,7 +52,9 @@ public struct PlacementConstraint: Sendable, Equatable {
   public func isSatisfiedByNode(_ node: Node) -> Bool {
     let key = asciiLowercased(key)
     switch key {
-    case "node.id": return isSatisfied(byAttributeValue: node.id.description)
+    case "node.id":
+      let namesCapturedID = node.description?.engineLabels[Self.capturedIDLabel] == value
+      return isSatisfied(byAttributeValue: namesCapturedID ? value : node.id.description)
     case "node.hostname": return isSatisfied(byAttributeValue: node.hostname)
     case "node.ip": return isSatisfied(byIPAddress: node.status.addr)
     case "node.role": return isSatisfied(byAttributeValue: node.role.apiName)
@@ -70,7 +73,11 @@ public struct PlacementConstraint: Sendable, Equatable {
 
   /// Returns whether the constraint holds for a node whose attribute has the value `actual`.
   public func isSatisfied(byAttributeValue actual: String) -> Bool {
-    (asciiLowercased(actual) == asciiLowercased(value)) == (op == .equal)
+    // A restored node's label may be hidden.
+    if actual.utf8.last == UInt8(ascii: "]"), let hidden = HiddenValue(actual) {
+      return hidden.matches(value) == (op == .equal)
+    }
+    return (asciiLowercased(actual) == asciiLowercased(value)) == (op == .equal)
   }
 
   /// Matches a node's IP address. A value that is neither an address nor a subnet never matches, not even with `!=`.
@@ -150,4 +157,10 @@ private func trimmingWhitespace(_ text: Substring) -> String {
   while let first = scalars.first, first.properties.isWhitespace { scalars.removeFirst() }
   while let last = scalars.last, last.properties.isWhitespace { scalars.removeLast() }
   return String(scalars)
+}
+
+extension PlacementConstraint {
+  /// The engine label with the ID that a restored node had in the captured swarm. Constraints and commands may use that
+  /// ID in place of the node's own.
+  public static let capturedIDLabel: String = "swarmlab.captured-id"
 }

@@ -14,12 +14,15 @@ extension ServiceSpec {
     }
     guard var container = task.container, let old = stored.task.container else { return }
     container.labels.keepHiddenValues(of: old.labels)
+    container.sysctls.keepHiddenValues(of: old.sysctls)
     container.env.keepHiddenVariables(of: old.env)
     container.command.keepHiddenCommand(old.command)
     container.args.keepHiddenCommand(old.args)
     container.healthcheck?.test.keepHiddenCommand(old.healthcheck?.test ?? [])
-    for (index, mount) in container.mounts.enumerated() where mount.volumeOptions != nil {
-      let options = old.mounts.first { $0.target == mount.target }?.volumeOptions
+    for (index, mount) in container.mounts.enumerated() {
+      guard let earlier = old.mounts.first(where: { $0.target == mount.target }) else { continue }
+      if HiddenValue(earlier.source)?.matches(mount.source) == true { container.mounts[index].source = earlier.source }
+      let options = earlier.volumeOptions
       container.mounts[index].volumeOptions?.labels.keepHiddenValues(of: options?.labels)
       container.mounts[index].volumeOptions?.driver?.options?.keepHiddenValues(of: options?.driver?.options)
     }

@@ -12,7 +12,10 @@ struct StoreObjectNameResolver {
   /// Finds a node by ID or hostname; several nodes may share a hostname.
   func findNode(_ nameOrID: String) throws(APIError) -> Shared<Node> {
     try findObject(nameOrID: nameOrID, objectKind: "node", in: store.nodes) {
-      store.nodes.values.filter { $0.value.description != nil && $0.value.hostname == nameOrID }
+      store.nodes.values.filter {
+        $0.value.description?.hostname == nameOrID
+          || $0.value.description?.engineLabels[PlacementConstraint.capturedIDLabel] == nameOrID
+      }
     }
   }
 

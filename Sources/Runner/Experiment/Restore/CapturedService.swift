@@ -1,0 +1,98 @@
+import Engine
+import EngineTypes
+import SimBase
+import SwarmModel
+
+/// A service of a captured swarm, with the one task of each slot that a lab restores.
+struct CapturedService: Sendable {
+  struct Task: Sendable {
+    let slot: Int64
+    /// The captured ID of the task's node; nil if it has none.
+    var node: String?
+    var state: TaskState
+    let desiredState: TaskState
+    let image: String
+
+    var isWanted: Bool { desiredState <= .complete && !state.isTerminal }
+    var isRunning: Bool { isWanted && state == .running }
+  }
+
+  /// The service, as `GET /services` lists it.
+  let object: JSON
+  let name: String
+  private(set) var tasks: [Task] = []
+  /// What the tasks of each of its images did.
+  private(set) var programs: [CapturedEnvironment.Program] = []
+
+  /// `usableNodes` has the IDs of the nodes that are neither down nor drained.
+  init(_ object: JSON, tasks objects: [JSON], usableNodes: Set<String>) {
+    self.object = object
+    name = object["Spec"]["Name"].string ?? ""
+    let iteration = object["JobStatus"]["JobIteration"]["Index"].int ?? 0
+    let all = objects.filter { $0["JobIteration"]["Index"].int ?? 0 == iteration }
+      .map { Task($0, serviceImage: image) }.filter { $0.desiredState != .remove }
+    let isGlobal = isGlobal
+    var slots = SortedMap<String, Task>()
+    for var task in all {
+      // A task that has ended holds its slot until the swarm replaces it.
+      if task.state.isTerminal, task.desiredState <= .running { task.state = .assigned }
+      if task.isWanted, let node = task.node, !usableNodes.contains(node) {
+        // The swarm was about to move this task.
+        if isGlobal { continue }
+        task.node = nil
+        task.state = .pending
+      }
+      if task.desiredState > .complete, !task.state.isTerminal { task.state = .shutdown }
+      let key = isGlobal ? task.node ?? "" : String(task.slot)
+      if task.rank > slots[key]?.rank ?? -1 { slots[key] = task }
+    }
+    tasks = slots.values
+    programs = Set(all.map(\.image) + [image]).sorted().map { image in
+      CapturedEnvironment.Program(
+        image: image, commandLine: container["Command"].strings + container["Args"].strings,
+        variables: container["Env"].strings, outcome: outcome(of: all.filter { $0.image == image }))
+    }
+  }
+
+  var spec: JSON { object["Spec"] }
+  var template: JSON { spec["TaskTemplate"] }
+  var container: JSON { template["ContainerSpec"] }
+  var image: String { container["Image"].string ?? "" }
+  var isGlobal: Bool { !spec["Mode"]["Global"].isNull || !spec["Mode"]["GlobalJob"].isNull }
+  var isJob: Bool { !spec["Mode"]["ReplicatedJob"].isNull || !spec["Mode"]["GlobalJob"].isNull }
+  var isRunning: Bool { tasks.contains(where: \.isRunning) }
+  var updateState: String { object["UpdateStatus"]["State"].string ?? "" }
+  var isUpdatePaused: Bool { ["paused", "rollback_paused"].contains(updateState) }
+  var isUpdating: Bool { ["updating", "rollback_started"].contains(updateState) }
+  /// Whether some of its tasks end soon after they start.
+  var hasEndingTasks: Bool { programs.contains { $0.outcome != .runs && $0.image == image } }
+
+  /// Returns what the tasks of one image show about its program.
+  private func outcome(of tasks: [Task]) -> CapturedEnvironment.Outcome {
+    let hasCompleted = tasks.contains { $0.state == .complete }
+    if tasks.contains(where: \.isRunning) { return isJob && hasCompleted ? .completes : .runs }
+    // A task that cannot be placed says nothing about the program, and neither does the one that it replaces.
+    if !isJob, tasks.contains(where: { $0.isWanted && $0.state < .assigned }) { return .runs }
+    if hasCompleted { return .completes }
+    if tasks.contains(where: { $0.state == .failed || $0.state == .rejected }) { return .fails }
+    return isJob ? .completes : .runs
+  }
+}
+
+extension CapturedService.Task {
+  fileprivate init(_ object: JSON, serviceImage: String) {
+    func state(_ name: JSON) -> TaskState { TaskState.allCases.first { $0.apiName == name.string } ?? .new }
+    self.init(
+      slot: object["Slot"].int ?? 0, node: object["NodeID"].string.flatMap { $0.isEmpty ? nil : $0 },
+      state: state(object["Status"]["State"]), desiredState: state(object["DesiredState"]),
+      image: object["Spec"]["ContainerSpec"]["Image"].string ?? serviceImage)
+  }
+
+  /// Of the tasks of a slot, the one with the highest rank is restored.
+  fileprivate var rank: Int { [isRunning, isWanted, desiredState <= .complete].count { $0 } }
+}
+
+extension JSON {
+  /// The strings of an array.
+  var strings: [String] { (array ?? []).compactMap(\.string) }
+}
