@@ -64,7 +64,8 @@ struct Diagnosis {
     state = "Node \(name) is in no swarm."
     diagnoseMachines([host])
     if let swarm { diagnoseQuorum(of: swarm) }
-    if world[host].isUp, world[host].localState == .inactive { suggestJoiningSwarm(host, swarm: swarm) }
+    if world[host].isUp, world[host].localState == .inactive, !world[host].hasEncryptedKeys {
+ suggestJoiningSwarm(host, swarm: swarm) }
     guard let swarm, let node = Self.swarmNode(of: host, in: swarm) else { return }
     state = "Node \(name) is a \(node.role.apiName): \(node.status.state.apiName), \(node.spec.availability.apiName)."
     if node.status.state != .ready {
@@ -105,6 +106,10 @@ struct Diagnosis {
         suggestRemedy([.command(on: name, ["systemctl", "start", "docker"])])
       } else if world[host].localState == .locked {
         addCause("\(name) is locked: `docker swarm unlock` there needs the swarm's unlock key.")
+      } else if world[host].localState == .inactive, world[host].hasEncryptedKeys {
+        addCause(
+          "\(name) still has its swarm's encrypted state: restart its engine, then run `docker swarm unlock` there. "
+            + "`docker swarm init` or `join` would erase that state.")
       } else if case .error(let reason) = world[host].localState {
         addCause("\(name) cannot get into its swarm: \(reason).")
       }
@@ -144,6 +149,9 @@ struct Diagnosis {
         + "that reach each other, and \(running.count) \(running.count == 1 ? "runs" : "run").")
     diagnoseMachines(hosts)
     guard let survivor = running.first else { return }
+    if world[survivor].hasEncryptedKeys {
+      return addCause("Autolock is on, so `--force-new-cluster` would fail and stop its manager. Bring managers back.")
+    }
     let arguments = ["docker", "swarm", "init", "--force-new-cluster", "--advertise-addr", world[survivor].ip]
     suggestRemedy([.command(on: world.name(of: survivor), arguments)])
   }

@@ -208,7 +208,7 @@ extension SwarmNode {
       swarm?.waiting = nil
       completions.append((waiting, .swarm(.success(node))))
     }
-    releaseStaleNetworkAttachments(at: now)
+    reconcileNetworkAttachments(at: now)
   }
 
   mutating func runDueSwarmTimers(at now: Instant) {

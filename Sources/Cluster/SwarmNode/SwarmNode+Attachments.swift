@@ -66,9 +66,23 @@ extension SwarmNode {
     }
   }
 
-  /// Releases the swarm network attachments of standalone containers that stopped before the node became an active
-  /// swarm member.
-  mutating func releaseStaleNetworkAttachments(at now: Instant) {
+  /// Makes the attached containers of an engine that has just started wait for a manager. The engine first waits for
+  /// its swarm, and then 20 s more for each attachment. A locked or failed node cannot ask for one.
+  mutating func holdRestartsOfAttachedContainers(at now: Instant) {
+    guard localState != .active else { return }
+    guard let startupDeadline = swarm?.startupDeadline else {
+      return engine.holdSwarmRestarts(until: now) { _ in "invalid cluster node while attaching to network" }
+    }
+    engine.holdSwarmRestarts(until: startupDeadline + .seconds(20)) {
+      "Could not attach to network \($0): context deadline exceeded"
+    }
+  }
+
+  /// Starts the containers that waited for the node to become active, and releases the attachments of stopped ones.
+  mutating func reconcileNetworkAttachments(at now: Instant) {
+    var out = Outbox<EngineClientNotification>()
+    engine.resumeSwarmRestarts(at: now, into: &out)
+    deliverEngineNotices(&out, at: now)
     let left = standaloneAttachments.filter { attachment in
       guard let container = engine.container(attachment.container) else { return true }
       let isUp = container.endpoints.contains { $0.network == attachment.network && $0.isUp }

@@ -15,7 +15,10 @@ extension SwarmNode {
     _ request: SwarmInitRequest, for id: RequestID, at now: Instant
   ) {
     // A backup may have been put in place while the engine ran.
-    if swarm == nil, request.forceNewCluster, (try? loadEditedSwarmFiles(at: now)) != nil { restoreMembership(at: now) }
+    if swarm == nil, request.forceNewCluster, (try? loadEditedSwarmFiles(at: now)) != nil {
+      if hasEncryptedKeys { return completions.append((id, .swarm(.failure(Self.lockedError)))) }
+      restoreMembership(at: now)
+    }
     if swarm != nil && request.forceNewCluster {
       forceNewCluster(request, for: id, at: now)
       return
@@ -24,6 +27,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.alreadyInSwarm))))
       return
     }
+    if hasEncryptedKeys { return failAndEraseEncryptedState(for: id, at: now) }
     discardEditedSwarmFiles()
     var cluster = Cluster()
     cluster.id = ClusterID(drawnFrom: &rng)
@@ -84,6 +88,7 @@ extension SwarmNode {
       completions.append((id, .swarm(.failure(.malformedJoinToken))))
       return
     }
+    if hasEncryptedKeys { return failAndEraseEncryptedState(for: id, at: now) }
     discardEditedSwarmFiles()
     var member = SwarmMembership()
     member.joinAddr = request.remote.description
@@ -161,11 +166,7 @@ extension SwarmNode {
 
   /// Tears down the node's swarm membership: connections, task containers and files.
   mutating func tearDownMembership(_ pendingLeave: PendingLeave, at now: Instant) {
-    closeConnections()
-    stopListeningOnManagerPort()
-    failRequestsAwaitingManager(status: .inactive)
-    swarm = nil
-    engine.isInSwarm = false
+    stopSwarmComponents()
     var out = Outbox<EngineClientNotification>()
     for container in engine.containers where container.task != nil {
       try? engine.removeContainer(.id(container.id), force: true, withVolumes: true, at: now, into: &out)
@@ -187,6 +188,28 @@ extension SwarmNode {
     finishLeaveIfTasksRemoved()
   }
 
+  private mutating func stopSwarmComponents() {
+    closeConnections()
+    stopListeningOnManagerPort()
+    failRequestsAwaitingManager(status: .inactive)
+    swarm = nil
+    engine.isInSwarm = false
+  }
+
+  /// Whether autolock has encrypted the keys on the disk. Only `swarm unlock` can start a node from them.
+  public var hasEncryptedKeys: Bool {
+    let keys = disk.records(inFile: SwarmNode.secretsFile).first.flatMap(NodePrivateKeys.parseFile)
+    return if case .sealed? = keys { true } else { false }
+  }
+
+  private static var lockedError: APIError { NodeSwarmStatus.locked.notManagerError ?? .notInSwarm }
+
+  /// Fails an `init` or `join` that finds encrypted keys. Docker erases the swarm's state after either has failed.
+  private mutating func failAndEraseEncryptedState(for id: RequestID, at now: Instant) {
+    tearDownMembership(PendingLeave(request: nil, node: NodeID(raw: 0)), at: now)
+    completions.append((id, .swarm(.failure(Self.lockedError))))
+  }
+
   /// Handles `swarm init --force-new-cluster`: keeps the cluster's data and makes this node its only manager.
   private mutating func forceNewCluster(
     _ request: SwarmInitRequest, for id: RequestID, at now: Instant
@@ -194,6 +217,12 @@ extension SwarmNode {
     guard let identity = swarm?.identity, swarm?.manager != nil else {
       completions.append((id, .swarm(.failure(NodeSwarmStatus.worker.notManagerError ?? .notInSwarm))))
       return
+    }
+    if hasEncryptedKeys {
+      // Docker stops the node and starts it again without the unlock key (moby/moby#36852). The disk is unchanged.
+      if let waiting = swarm?.waiting { completions.append((waiting, .swarm(.failure(Self.lockedError)))) }
+      stopSwarmComponents()
+      return completions.append((id, .swarm(.failure(Self.lockedError))))
     }
     closeConnections()
     failRequestsAwaitingManager(status: .managerStarting)
@@ -204,7 +233,6 @@ extension SwarmNode {
     var member = SwarmMembership()
     member.identity = identity
     member.secrets = swarm?.secrets ?? NodePrivateKeys()
-    member.lockKey = swarm?.lockKey
     member.identity?.remotes = ManagerPicker()
     // As in Docker, the other addresses of the manager stay the old ones.
     member.advertisedIP = request.advertiseAddr?.ip ?? swarm?.advertisedIP ?? ip
@@ -234,6 +262,7 @@ extension SwarmNode {
     member.advertisedIP = NetAddress(identity.advertiseAddr, defaultPort: SwarmNode.managerPort)?.ip ?? ip
     swarm = member
     loadStandaloneNetworkAttachments()
+    defer { holdRestartsOfAttachedContainers(at: now) }
     // The agent recreates the ingress network once the dispatcher reports it.
     for network in engine.networks where network.isIngress { engine.removeSwarmNetwork(network.id) }
     switch disk.records(inFile: SwarmNode.secretsFile).first.flatMap(NodePrivateKeys.parseFile) {

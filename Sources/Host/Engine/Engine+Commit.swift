@@ -21,8 +21,8 @@ extension Engine {
 
   /// Returns the image with the contents of all layers loaded, for use as the base of another image.
   public func imageWithLayerContentsLoaded(_ image: Image) -> Image {
-    if image.layers.allSatisfy({ $0.content != nil }) { return image }
-    var base = image
+    var base = pinningArchitecture(of: image)
+    if image.layers.allSatisfy({ $0.content != nil }) { return base }
     base.layers = config.library.value.persona(named: image.persona, tag: image.personaTag)
       .layersWithImageFilesInTopLayer(
         image.layers)

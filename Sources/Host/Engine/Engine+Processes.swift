@@ -186,6 +186,9 @@ extension Engine {
     if let inputs = startNetworkCommand(command, processID: external, for: owner, in: number, at: now, into: &out) {
       return inputs
     }
+    if case .main = owner, !command.isLast, persona.isPreparation(command.arguments) {
+      return skipPreparation(command, named: name, processID: external, in: number, at: now)
+    }
     recordUnrunnableCommand(reason: "\(name) is not modelled", of: owner)
     if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
     // An interpreter without arguments reads its program from stdin, which is treated as empty.

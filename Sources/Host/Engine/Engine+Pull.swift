@@ -20,6 +20,7 @@ public struct ActiveImagePull: Sendable {
   public let reference: ImageReference
   /// The registry credentials.
   let login: String
+  let platform: RequestedPlatform
   /// The image that the registry resolved; nil until the registry has replied.
   public internal(set) var image: Image?
   /// Whether the engine already had this image under this name.
@@ -78,12 +79,12 @@ public struct ActiveImagePull: Sendable {
 /// in order. `.pulled` is posted at the end. Concurrent pulls of one image proceed independently.
 extension Engine {
   /// Starts pulling an image.
-  public mutating func beginPull(_ reference: ImageReference, login: String = "", at now: Instant) -> ImagePullID {
+  public mutating func beginPull(_ reference: ImageReference, login: String = "", platform: RequestedPlatform = .native, at now: Instant) -> ImagePullID {
     memory.nextPull += 1
     let id = ImagePullID(number: memory.nextPull)
     let answersAt = now + randomDelay(config.costs.manifest)
     memory.pulls[id] = ActiveImagePull(
-      reference: reference.withDefaultTag, login: login, answersAt: answersAt, nextDeadline: answersAt,
+      reference: reference.withDefaultTag, login: login, platform: platform, answersAt: answersAt, nextDeadline: answersAt,
       endsAt: .distantFuture)
     memory.deadlines.set(.pull(id), to: answersAt)
     return id
@@ -107,7 +108,8 @@ extension Engine {
         return
       }
       do throws(EngineError) {
-        pull.image = try imageFromRegistryReply(reply, for: pull.reference)
+        let listed = try imageFromRegistryReply(reply, for: pull.reference)
+        pull.image = try variant(of: listed, named: pull.reference, for: pull.platform)
         if let image = pull.image, !disk.images.contains(image.id) {
           try checkDiskSpace(forSystemCall: "write /var/lib/docker/tmp/GetImageBlob\(1_000_000 + id.number)")
         }
@@ -179,7 +181,9 @@ extension Engine {
   mutating func addPreinstalledImages() {
     for reference in config.preinstalledImages {
       guard let persona = try? config.library.value.persona(for: reference) else { continue }
-      storePulledImage(Image(of: persona, as: reference), as: reference, at: .zero)
+      var image = Image(of: persona, as: reference)
+      if persona.architectures.count == 1 { image.architecture = persona.architectures[0].rawValue }
+      storePulledImage(image, as: reference, at: .zero)
     }
   }
 

@@ -22,6 +22,8 @@ public struct RegistryRequest: Sendable {
   public let image: Image?
   /// The credentials, encoded as in the `X-Registry-Auth` header.
   public let login: String
+  /// Whether the request asks for the image's platforms.
+  public var listsPlatforms: Bool = false
 
   /// The registry's address, such as `localhost:5000` or `docker.io`.
   public var address: String { reference.domain }
@@ -117,11 +119,11 @@ extension Engine {
 
   /// Queues a request to fetch an image from a registry or to store one. `handleRegistryReply` receives the reply.
   public mutating func queueRegistryRequest(
-    _ reference: ImageReference, imageToPush image: Image? = nil, login: String = ""
+    _ reference: ImageReference, imageToPush image: Image? = nil, login: String = "", listsPlatforms: Bool = false
   ) -> RegistryRequestID {
     memory.nextRegistryCall += 1
     let id = RegistryRequestID(number: memory.nextRegistryCall)
-    memory.registryCalls.append(RegistryRequest(id: id, reference: reference, image: image, login: login))
+    memory.registryCalls.append(RegistryRequest(id: id, reference: reference, image: image.map(pinningArchitecture), login: login, listsPlatforms: listsPlatforms))
     return id
   }
 

@@ -154,6 +154,7 @@ extension Engine {
   ) {
     memory.nextPID += 37
     let pid = memory.sparePID.take() ?? memory.nextPID + pidOffset
+    applyStartChecks(to: containerNumber, at: now)
     let container = disk.containers[existing: containerNumber]
     let setting = processStartOptions(
       for: container, containerNumber: containerNumber, tty: container.config.value.tty, at: now)
@@ -200,6 +201,9 @@ extension Engine {
     _ containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     if let timer = memory.restarts[containerNumber], let due = timer.due, due <= now {
+      if let message = timer.attachFailure {
+        return failSwarmRestart(of: containerNumber, message: message, at: now, into: &out)
+      }
       memory.restarts[existing: containerNumber].due = nil
       restartContainerByPolicy(containerNumber, at: now, into: &out)
       return
@@ -260,7 +264,13 @@ extension Engine {
   /// installed in the container.
   mutating func persona(of containerNumber: ContainerNumber) -> Shared<Persona> {
     let id = disk.containers[existing: containerNumber].image
-    if memory.buildSteps.contains(containerNumber) { return Shared(persona(ofImage: id).value.forBuilding) }
+    if memory.buildSteps.contains(containerNumber) {
+      // A build step's package manager writes no files, so the step has the tools that it installs from its start.
+      var persona = persona(ofImage: id).value.forBuilding
+      let commandLine = disk.containers[existing: containerNumber].config.value.commandLine
+      persona.addToolsInstalled(byCommand: commandLine.joined(separator: " "))
+      return Shared(persona)
+    }
     let imagePersona = persona(ofImage: id)
     let persona = applyingStandInStartupDelay(to: imagePersona, of: containerNumber)
     let files = writableLayerFiles(of: containerNumber) ?? memory.freshFiles[id]

@@ -1,3 +1,4 @@
+import Shell
 import SimBase
 import SimServers
 import Workloads
@@ -14,12 +15,14 @@ struct ContainerFallbackState: Sendable {
   /// The reason why the health check was skipped and the server's readiness was reported instead; nil if the check was
   /// not skipped.
   var healthCheckReason: String?
+  /// Other ways in which the start differed from the real image's.
+  var notes: [String] = []
 
   var gaps: [String] {
     [
       startReason.map { "its start command cannot run in the lab (\($0)), so a stand-in serves" },
       healthCheckReason.map { "its health check cannot run in the lab (\($0)), so it passes while the server serves" },
-    ].compactMap { $0 }
+    ].compactMap { $0 } + notes
   }
 }
 
@@ -50,6 +53,24 @@ extension Engine {
       guard case .launch(let refusal) = error, standInBehavior(of: containerNumber) != nil else { throw error }
       return (fallbackServerCommand(for: containerNumber), refusal.message)
     }
+  }
+
+  /// Lets a start script go on without a step such as `pip install`. The packages that it names become known tools.
+  mutating func skipPreparation(
+    _ command: ExternalCommand, named name: String, processID: ExternalProcessID, in containerNumber: ContainerNumber,
+    at now: Instant
+  ) -> [ProcessInput] {
+    let note = "its start script goes on without `\(name)`, which the lab cannot run"
+    memory.running.update(containerNumber) { run in
+      if !run.substitutions.notes.contains(note) { run.substitutions.notes.append(note) }
+    }
+    var text = "swarmlab: the lab cannot run \(name), so this step is skipped\n"
+    var files = checkOutFiles(of: containerNumber, at: now)
+    do { _ = try SimulatedPackageManager.run(command.arguments, on: &files, at: now) } catch {
+      text += "swarmlab: its packages cannot be recorded: \(error.message)\n"
+    }
+    checkInFiles(files, of: containerNumber, at: now)
+    return [.wrote(processID, .error, Array(text.utf8)), .ended(processID, 0)]
   }
 
   /// Records that a main process or health check tried to run a command that the simulator does not support. It is

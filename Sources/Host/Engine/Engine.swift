@@ -30,6 +30,8 @@ public struct Engine: Sendable {
   /// Whether this machine belongs to a swarm. If it does, a network name that this engine does not know may still refer
   /// to a swarm network.
   public var isInSwarm = false
+  /// Whether the lab had an arm64 machine when a registry last listed an image's platforms.
+  public var labHasArmMachine: Bool = false
   /// Whether gossip between this node and the other nodes is blocked. While it is blocked, the first container on each
   /// overlay network takes longer to start.
   public var isGossipBlocked = false

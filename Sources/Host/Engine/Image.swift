@@ -56,6 +56,8 @@ public struct Image: Sendable, Equatable {
   public internal(set) var ownHistory: [HistoryEntry] = []
   /// The image config as JSON; nil for a pulled image.
   public internal(set) var document: Shared<[UInt8]>?
+  /// The architecture, such as `arm64`; nil if it is that of the engine that has the image.
+  public var architecture: String?
 
   /// Creates the image that a public registry would return for `reference`. `persona` is the built-in definition of the
   /// image's files and behaviour.
@@ -146,9 +148,10 @@ public struct Image: Sendable, Equatable {
   /// Creates an image from the metadata in an image archive, as `docker load` does.
   public init(
     persona: String, tag: String?, config: ImageConfig, layers: [Layer], history: [HistoryEntry], author: String,
-    dockerVersion: String, created: Instant
+    dockerVersion: String, created: Instant, architecture: String? = nil
   ) {
     self.init()
+    self.architecture = architecture
     self.persona = persona
     personaTag = tag
     self.config = config
@@ -191,8 +194,18 @@ extension Image: Archivable {
       $0.field(&$1.author)
       $0.field(&$1.isEmpty)
     }
-    var bytes = document?.value
-    a.archiveOptional(&bytes, blank: []) { $0.field(sharing: &$1) }
-    if a.isReading { document = bytes.map { Shared($0) } }
+    var hasDocument = document != nil
+    var additions = Additions(architecture: architecture)
+    a.field(&hasDocument, adding: &additions)
+    architecture = additions.architecture
+    var bytes = document?.value ?? []
+    if hasDocument { a.field(sharing: &bytes) }
+    if a.isReading { document = hasDocument ? Shared(bytes) : nil }
+  }
+
+  private struct Additions: Archivable, Equatable {
+    var architecture: String?
+
+    mutating func archive(_ a: inout Archive) { a.field(&architecture) }
   }
 }

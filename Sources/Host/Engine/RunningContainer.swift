@@ -16,7 +16,7 @@ struct RunningContainer: Sendable {
 
   var phase: Phase
   /// The program that the main process will run.
-  let launch: ResolvedCommand
+  var launch: ResolvedCommand
   var process: SimulatedProcess?
   /// Signals received while the container was starting.
   var pendingSignals: [Signal] = []
@@ -92,6 +92,8 @@ struct RestartBackoffState: Sendable {
   var wait = Duration.zero
   /// When the container restarts; nil while it is running.
   var due: Instant?
+  /// The error with which the restart fails at `due`; nil unless the container is waiting for a manager.
+  var attachFailure: String?
 
   /// Returns the delay before the next restart. The delay starts at 100 ms and doubles each time, up to one minute. It
   /// returns to 100 ms once the container has run for ten seconds.

@@ -16,7 +16,7 @@ struct ImagePersonaYAMLParser {
     "image", "tags", "from", "at-hand", "imported", "age", "size", "layers", "env", "entrypoint", "command", "user",
     "workdir",
     "expose", "volumes", "labels", "stop-signal", "health", "tools", "extra-tools", "wrappers", "files", "does",
-    "programs", "serves", "works",
+    "programs", "serves", "works", "platforms",
   ]
 
   consuming func parseImageDefinition() throws(YAMLFileError) -> ImagePersonaFile.ImageDefinition {
@@ -51,6 +51,7 @@ struct ImagePersonaYAMLParser {
     persona.tags = try fields["tags"]?.stringValues() ?? []
     if let tag = reference.tag, !persona.tags.contains(tag) { persona.tags.insert(tag, at: 0) }
     if let imported = fields["imported"] { persona.isImported = try imported.boolValue() }
+    if let platforms = fields["platforms"] { persona.architectures = try parseArchitectures(platforms) }
     if let age = fields["age"] { persona.age = try age.durationValue() }
     for layer in try fields["layers"]?.elements() ?? [] {
       for (name, size) in try layer.pairs() { persona.layers.append(Persona.Layer(name, size: try size.byteCount())) }
@@ -60,6 +61,18 @@ struct ImagePersonaYAMLParser {
     } else if persona.layers.isEmpty {
       persona.layers = [Persona.Layer("\(reference.familiar) own", size: 8_000_000)]
     }
+  }
+
+  private func parseArchitectures(_ field: YAMLField) throws(YAMLFileError) -> [MachineArchitecture] {
+    var named: Set<MachineArchitecture> = []
+    for text in try field.stringValues() {
+      guard let architecture = MachineArchitecture(name: text.lowercased().replacing("linux/", with: "")) else {
+        throw field.validationError("'\(text)' is not a platform of a lab; write amd64 or arm64.")
+      }
+      named.insert(architecture)
+    }
+    if named.isEmpty { throw field.validationError("the list is empty; write [amd64], [arm64] or both.") }
+    return MachineArchitecture.allCases.filter(named.contains)
   }
 
   /// Returns the built-in persona that the `from` key names. Caddy and HAProxy are recognized only by image name, so

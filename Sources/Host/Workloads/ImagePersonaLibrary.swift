@@ -146,7 +146,7 @@ public struct ImagePersonaLibrary: Sendable {
   static let builtIn: [Persona] = (lab + bases + machines + servers + tutorials).map { known in
     var persona = known
     persona.entryPoint = Persona.entryPoints[known.name]
-    persona.extraTools += Persona.StandardToolSet.extraToolsByImage[known.name] ?? []
+    persona.ownTools = ImageTools.tools(ofImage: known.name)
     return persona
   }
 }

@@ -77,6 +77,7 @@ struct InformationalCommand {
       "nginx": nginx, "python": python, "python3": python,
       "node": KnownProgram("node", "22.20.0", makeVersionCommand(output: "v{version}", triggers: "-v")),
       "npm": KnownProgram("", "10.9.3", makeVersionCommand(output: "{version}", triggers: "-v")),
+      "yarn": KnownProgram("", "1.22.22", makeVersionCommand(output: "{version}", triggers: "-v")),
       "redis-server": KnownProgram(
         "redis", "8.2.1",
         makeVersionCommand(
@@ -100,6 +101,7 @@ struct InformationalCommand {
         "registry", "3.0.0",
         makeVersionCommand(output: "/bin/registry github.com/distribution/distribution/v3 v{version}", triggers: "-v")),
     ]
+    manual["npx"] = manual["npm"]
     for name in ["httpd", "apachectl"] { manual[name] = httpd }
     for name in ["postgres", "psql", "pg_isready", "pg_dump"] {
       manual[name] = KnownProgram(

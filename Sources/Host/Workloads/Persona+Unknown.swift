@@ -7,8 +7,20 @@ extension Persona {
   /// Returns whether the container engine can run a command on behalf of the shell. That is true if the image has the
   /// tool. In an unknown image, it is also true for a known server's command line.
   public func canRunAsExternalCommand(_ commandLine: [String]) -> Bool {
-    hasTool(named: commandLine.first.map(LocallyBuiltImage.baseName) ?? "")
-      || isServerCommandInUnknownImage(commandLine)
+    let name = LocallyBuiltImage.baseName(commandLine.first ?? "")
+    return hasTool(named: name) || isServerCommandInUnknownImage(commandLine) || isListedToolOfUnknownImage(name)
+  }
+
+  /// Returns the program that simulates a command of the shell; nil if the engine must run or refuse the command.
+  func simulatedProgram(for command: ExternalCommand, files: FileTree, isMainProcess isMain: Bool) -> Shared<SimulatedProgram>? {
+    let arguments = command.arguments
+    if let program = simulatedProgram(for: arguments) { return program }
+    if isMain, launchesApplication(arguments) { return fallbackProgram }
+    if hasTool(named: LocallyBuiltImage.baseName(arguments.first ?? "")) || isServerCommandInUnknownImage(arguments) {
+      return simulatedProgram(ofScriptIn: command, files: files, isMainProcess: isMain)
+    }
+    return simulatedProgram(forBinaryInvokedBy: command, files: files)
+      ?? programForUnknownImage(arguments, isMainProcess: isMain)
   }
 
   /// Returns whether a command in an unknown image starts a recognized server, such as `caddy file-server`.
@@ -27,8 +39,9 @@ extension Persona {
       return nil
     }
     let name = LocallyBuiltImage.baseName(commandLine[0])
-    guard isInterpreter(name) else { return nil }
-    return name == "npm" ? "package.json" : commandLine[1]
+    guard isInterpreter(name), !ImageTools.launchers.contains(name) else { return nil }
+    guard name == "npm" else { return commandLine[1] }
+    return Self.isFiniteAction(commandLine) ? nil : "package.json"
   }
 
   /// Returns the program that simulates a container's main script. It is a generic server if the script exists, and
@@ -75,9 +88,13 @@ extension Persona {
   }
 
   /// Returns the program that simulates a command in an image that the simulator does not know; nil for a known image.
-  /// The container's main command acts as a server. Any other command exits successfully.
+  /// The container's main command acts as a server. Any other command exits successfully, unless the catalogue
+  /// lists it, in which case the engine says that it cannot run.
   func programForUnknownImage(_ commandLine: [String], isMainProcess isMain: Bool) -> Shared<SimulatedProgram>? {
     guard runsAnything, let main = binaries.first, let first = commandLine.first else { return nil }
+    if !isMain || Self.isFiniteAction(commandLine), isListedToolOfUnknownImage(LocallyBuiltImage.baseName(first)) {
+      return nil
+    }
     let questions = ["--help", "--version", "-h", "help", "version"]
     if commandLine.count < 3, let last = commandLine.last, questions.contains(last) {
       let text = "\(commandLine.count == 1 ? name : first): the lab knows nothing of this program but its name"

@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 import SimServers
 import SimSockets
@@ -85,6 +86,8 @@ public struct Persona: Equatable, Sendable {
   public var toolbox = StandardToolSet.debian
   /// The tools that the image has in addition to its standard tool set, such as `curl`.
   public var extraTools: [String] = []
+  /// The tools that the catalogue lists for the image (see `ImageTools`).
+  var ownTools: [String] = []
   /// Whether every command runs the image's main program, which is the first of `binaries`. This is true for images
   /// that the simulator does not know.
   public var runsAnything = false
@@ -93,6 +96,8 @@ public struct Persona: Equatable, Sendable {
   /// Whether a fallback HTTP server, which is not specific to this image, responds on every port that the container
   /// declares.
   public var usesGenericServer = false
+  /// The architectures for which the image is published; empty for all.
+  public var architectures: [MachineArchitecture] = []
   /// Files in addition to the standard ones.
   public var files: [File] = []
   /// The image's servers and background workers.
@@ -181,6 +186,7 @@ extension Persona {
     let name = String(first.split(separator: "/").last ?? "")
     let isBare = !first.contains("/")
     if let program = simulatedProgram(for: commandLine) { return .program(program) }
+    if isMain, launchesApplication(commandLine) { return .program(fallbackProgram) }
     if isBare || Persona.toolDirectories.contains(where: { first == $0 + name }) {
       if hasTool(named: name) {
         if let program = SimulatedProgram(plainCommand: commandLine) { return .program(Shared(program)) }
@@ -189,6 +195,7 @@ extension Persona {
     }
     if isServerCommandInUnknownImage(commandLine) { return .command(commandLine) }
     if let program = programForUnknownImage(commandLine, isMainProcess: isMain) { return .program(program) }
+    if isListedToolOfUnknownImage(name) { return .command(commandLine) }
     throw isBare ? .notOnPath(first) : .noSuchFile(first)
   }
 

@@ -19,7 +19,7 @@ public enum SimulatedPackageManager {
 
   /// Returns the packages that an install command names.
   static func parsePackageNames(in commandLine: [String]) -> [String] {
-    commandLine.drop { $0 != "install" && $0 != "add" }.dropFirst().filter { !$0.hasPrefix("-") }
+    commandLine.drop { !["install", "add", "i"].contains($0) }.dropFirst().filter { !$0.hasPrefix("-") }
       .map { String($0.prefix { $0 != "=" }) }
   }
 

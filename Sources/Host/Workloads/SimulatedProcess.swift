@@ -159,7 +159,7 @@ public struct SimulatedProcess: Sendable {
           "swarmlab: the real image may have `\($0)`, but the lab does not model it. Leave the step out."
         }
       }
-      configuration.uninstalledApplets = persona.uninstalledApplets(whenRunning: arguments)
+      configuration.uninstalledApplets = persona.uninstalledApplets
       configuration.hasBusybox = persona.toolbox == .busybox
       commands = [EmbeddedShell(shell: ShellProcess(command: arguments, configuration), persona: setting.persona)]
       startAt = now
@@ -281,14 +281,7 @@ public struct SimulatedProcess: Sendable {
     id: ExternalProcessID, command: ExternalCommand, in files: FileTree, at now: Instant
   ) -> Bool {
     let persona = commands[0].persona.value.withPackagesInstalled(SimulatedPackageManager.installedPackages(in: files))
-    let arguments = command.arguments
-    let isMain = isMain && command.isLast
-    guard
-      let program = persona.simulatedProgram(for: arguments)
-        ?? (persona.canRunAsExternalCommand(arguments)
-          ? persona.simulatedProgram(ofScriptIn: command, files: files, isMainProcess: isMain)
-          : persona.simulatedProgram(forBinaryInvokedBy: command, files: files)
-            ?? persona.programForUnknownImage(arguments, isMainProcess: isMain))
+    guard let program = persona.simulatedProgram(for: command, files: files, isMainProcess: isMain && command.isLast)
     else { return false }
     commands[0].programs[id] = RunningSimulatedProgram(program, at: now)
     return true

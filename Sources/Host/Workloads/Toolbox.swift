@@ -4,7 +4,7 @@ import SimBase
 
 extension Persona.StandardToolSet {
   static let everywhere: Set<String> = [
-    "[", "awk", "base64", "basename", "cat", "chmod", "chown", "cp", "cut", "date", "dd", "df", "dirname", "du", "echo",
+    "[", "arch", "awk", "base64", "basename", "cat", "chmod", "chown", "cp", "cut", "date", "dd", "df", "dirname", "du", "echo",
     "egrep", "env", "expr", "false", "fgrep", "find", "grep", "gzip", "head", "hostname", "id", "kill", "ln", "ls",
     "md5sum", "mkdir", "mktemp", "mount", "mv", "nl", "nohup", "nproc", "paste", "printenv", "printf", "pwd",
     "readlink",
@@ -21,14 +21,6 @@ extension Persona.StandardToolSet {
 
   /// The shell's applets that a container has only if its image or a package provides them.
   static let optionalApplets: [String] = ["jq", "less"]
-
-  /// The administration tools that official server images include, by image name.
-  static let extraToolsByImage: SortedMap<String, [String]> = [
-    "httpd": ["ab", "apachectl", "htpasswd"],
-    "mariadb": ["healthcheck.sh", "mariadb", "mariadb-admin", "mysql", "mysqladmin"], "mongo": ["mongo", "mongosh"],
-    "mysql": ["mysql", "mysqladmin"], "postgres": ["pg_isready", "psql"],
-    "rabbitmq": ["rabbitmq-diagnostics", "rabbitmqctl"],
-  ]
 
   /// The names of the tools that are neither shell builtins nor applets. The shell asks the container engine to run
   /// them.
@@ -51,7 +43,7 @@ extension Persona.StandardToolSet {
 extension Persona {
   /// Returns whether the image has a tool with this name.
   public func hasTool(named name: String) -> Bool {
-    if extraTools.contains(name) { return true }
+    if extraTools.contains(name) || ownTools.contains(name) { return true }
     if name == "apk" { return isOnAlpine }
     switch toolbox {
     case .none: return false
@@ -60,17 +52,12 @@ extension Persona {
     }
   }
 
-  /// Returns the optional applets that a command starts without. A build step has those that it installs, because its
-  /// package manager writes no files.
-  func uninstalledApplets(whenRunning commandLine: [String]) -> [String] {
-    var persona = self
-    if isForBuilding { persona.addToolsInstalled(byCommand: commandLine.joined(separator: " ")) }
-    return StandardToolSet.optionalApplets.filter { !persona.hasTool(named: $0) }
-  }
+  /// The optional applets that the image lacks.
+  var uninstalledApplets: [String] { StandardToolSet.optionalApplets.filter { !hasTool(named: $0) } }
 
   /// The names of the image's tools and programs that the simulated shell does not implement, and so runs as external
   /// commands.
   var hostedTools: [String] {
-    StandardToolSet.hosted.filter { hasTool(named: $0) } + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
+    StandardToolSet.hosted.filter { hasTool(named: $0) } + ownTools + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
   }
 }

@@ -55,16 +55,14 @@ public struct BuildStageGraph: Sendable {
   public private(set) var showsNames = false
   private let contexts: SortedMap<String, String>
 
-  /// The platform of a lab's machines.
-  public static let platform = "linux/amd64"
-
   /// Parses the request's Dockerfile, and finds the stages, images and files that the target stage depends on.
-  public init(_ request: BuildKitRequest) throws(BuildKitError) {
+  public init(_ request: BuildKitRequest, on architecture: MachineArchitecture = .default) throws(BuildKitError) {
+    let native = "linux/\(architecture)"
     arguments = BuildArguments(clientValues: request.options(withPrefix: "build-arg"))
     contexts = request.options(withPrefix: "context")
     let target = request.options["target"] ?? ""
-    declarePlatformArguments(namePrefix: "BUILD", platform: BuildStageGraph.platform)
-    declarePlatformArguments(namePrefix: "TARGET", platform: request.options["platform"] ?? BuildStageGraph.platform)
+    declarePlatformArguments(namePrefix: "BUILD", platform: native)
+    declarePlatformArguments(namePrefix: "TARGET", platform: request.options["platform"] ?? native)
     arguments.declareArgument("TARGETSTAGE", defaultValue: target.isEmpty ? "default" : target, isGlobal: true)
     for step in try BuildStageGraph.parseSteps(of: request.dockerfile) {
       do throws(BuildKitError) { try addStep(step) } catch { throw BuildKitError(error.message, lines: step.lines) }

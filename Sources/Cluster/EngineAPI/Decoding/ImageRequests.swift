@@ -56,6 +56,8 @@ public struct ImageBuildRequest: Sendable, Equatable {
   public var removes: Bool
   /// Whether to remove the intermediate containers of failed steps too.
   public var alwaysRemoves: Bool
+  /// The architecture that `--platform` names.
+  public var architecture: String?
 
   init(_ query: URLQuery, _ request: EngineRequest) throws(APIError) {
     tags = query.allValues(ofParameter: "t").filter { !$0.isEmpty }
@@ -83,7 +85,7 @@ public struct ImageBuildRequest: Sendable, Equatable {
     pulls = query.boolValue("pull")
     alwaysRemoves = query.boolValue("forcerm")
     removes = alwaysRemoves || query.boolValue("rm", default: true)
-    _ = try ImagePlatformParser.parse(query["platform"])
+    architecture = try ImagePlatformParser.parse(query["platform"])?.architecture
     if !remote.isEmpty && !["http://", "https://", "git://", "git@", "github.com/"].contains(where: remote.hasPrefix) {
       throw APIError(.system, "remoteURL (\(remote)) could not be recognized as URL")
     }

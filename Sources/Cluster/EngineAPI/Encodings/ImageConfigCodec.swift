@@ -19,7 +19,7 @@ enum ImageConfigCodec {
   static func encodeDocument(of image: Image) -> [UInt8] {
     var writer = JSONWriter()
     writer.object { writer in
-      writer.field("architecture", "amd64")
+      writer.field("architecture", image.architecture ?? MachineArchitecture.default.rawValue)
       writer.writeUnlessEmpty("author", image.author)
       writer.object("config") { $0.writeImageConfigObject(image.config) }
       writer.field("created", image.created)

@@ -35,7 +35,7 @@ struct DistributionInspectOperation: PendingAPIOperation {
       let reference = reference
       let login = login
       call = node.mutateEngineAndDeliverEvents(at: context.now) { engine, _ in
-        engine.queueRegistryRequest(reference, login: login)
+        engine.queueRegistryRequest(reference, login: login, listsPlatforms: true)
       }
     case .notice(.registryReplied(let id, let reply)) where id == call:
       do throws(EngineError) {
@@ -45,7 +45,8 @@ struct DistributionInspectOperation: PendingAPIOperation {
         {
           return context.respond(recorded)
         }
-        context.respond(.jsonResponse { $0.writeDistributionInspectResponse(of: image) })
+        let architectures = node.engine.publishedArchitectures(of: image, named: reference)
+        context.respond(.jsonResponse { $0.writeDistributionInspectResponse(of: image, architectures: architectures) })
       } catch {
         context.respond(.errorResponse(DistributionInspectOperation.registryError(error)))
       }
@@ -71,14 +72,14 @@ struct DistributionInspectOperation: PendingAPIOperation {
 }
 
 extension JSONWriter {
-  fileprivate mutating func writeDistributionInspectResponse(of image: Image) {
+  fileprivate mutating func writeDistributionInspectResponse(of image: Image, architectures: [String]) {
     object { writer in
       writer.object("Descriptor") { writer in
         writer.field("mediaType", "application/vnd.docker.distribution.manifest.v2+json")
         writer.field("digest", image.digest)
         writer.field("size", DistributionInspectOperation.manifestSize(of: image))
       }
-      writer.writeObjectArray("Platforms", ["amd64"]) { writer, architecture in
+      writer.writeObjectArray("Platforms", architectures) { writer, architecture in
         writer.field("architecture", architecture)
         writer.field("os", "linux")
       }

@@ -17,13 +17,13 @@ extension ImageAPICall {
     case .inspect(let name, let platform):
       if let error = ImagePlatformParser.validationError(ofPlatformJSON: platform) { throw error }
       let image = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.findImage(name) }
-      let view = ImageResponseModel(image, node.engine)
+      let view = ImageResponseModel(node.engine.pinningArchitecture(of: image), node.engine)
       return .answer(.jsonResponse { $0.writeImage(view, for: version) })
     case .history(let name): return .answer(try .imageHistoryResponse(forImage: name, on: node.engine))
     case .pull(let pull):
-      _ = try ImagePlatformParser.parse(pull.platform)
+      let platform = try ImagePlatformParser.parseRequest(pull.platform, on: node.engine)
       return .operation(
-        ImagePullOperation(try ImageReference(pull.name, tag: pull.tag), login: pull.registryAuth))
+        ImagePullOperation(try ImageReference(pull.name, tag: pull.tag), login: pull.registryAuth, platform: platform))
     case .push(let name, let tag, let login):
       return .operation(ImagePushOperation(try ImageReference(name, tag: tag), login: login))
     case .distribution(let name, let login):
@@ -49,7 +49,7 @@ extension ImageAPICall {
     case .prune(let filters): return .answer(try .pruneImages(filters, on: &node, at: now))
     case .importArchive(let request): return .answer(try request.execute(on: &node, at: now))
     case .build(let request): return .operation(ClassicBuildOperation(request, try BuildContext(request)))
-    case .solve(let order): return .operation(try BuildKitBuildOperation(order))
+    case .solve(let order): return .operation(try BuildKitBuildOperation(order, on: node.engine.architecture))
     case .commit(let request): return .answer(try request.execute(on: &node, at: now))
     case .save(let names): return .answer(try .saveImages(names, on: &node, at: now))
     case .load(let bytes): return .operation(ImageLoadOperation(archive: bytes))

@@ -58,9 +58,11 @@ struct ImageArchiveReader {
     do { document = try JSON.parse(bytes) } catch { throw LoadError(message: error.message) }
     let names = (entry["RepoTags"].array ?? []).compactMap { $0.string.flatMap { try? ImageReference($0) } }
     let mark = ImageConfigCodec.PersonaMetadata(document)
+    let architecture = document["architecture"].string.flatMap { $0.isEmpty ? nil : $0 }
     if let mark, let digest = mark.digest,
-      let image = engine.publicRegistryImage(forPersona: mark.persona, tag: mark.tag, digest: digest)
+      var image = engine.publicRegistryImage(forPersona: mark.persona, tag: mark.tag, digest: digest)
     {
+      image.architecture = architecture
       return (image, names)
     }
     let layers = try self.readLayers(manifestEntry: entry, configDocument: document, personaMetadata: mark)
@@ -74,7 +76,7 @@ struct ImageArchiveReader {
     var image = Image(
       persona: persona.name, tag: persona.tag, config: config, layers: layers,
       history: ImageConfigCodec.decodeHistory(document), author: document["author"].string ?? "",
-      dockerVersion: document["docker_version"].string ?? "", created: ImageConfigCodec.parseDate(document["created"]))
+      dockerVersion: document["docker_version"].string ?? "", created: ImageConfigCodec.parseDate(document["created"]), architecture: architecture)
     image.setConfigJSON(bytes)
     return (image, names)
   }

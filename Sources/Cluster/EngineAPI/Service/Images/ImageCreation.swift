@@ -123,7 +123,8 @@ public struct ImageImportRequest: Sendable {
     on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     let reference = repository.isEmpty ? nil : try ImageReference(repository, tag: tag)
-    if let platform = try ImagePlatformParser.parse(platform), !platform.hasPrefix("linux/") {
+    let platform = try ImagePlatformParser.parse(platform)
+    if let platform, platform.os != "linux" {
       throw APIError(.invalidParameter, "operating system is not supported")
     }
     if source != "-" { throw unreachableSourceError }
@@ -137,7 +138,8 @@ public struct ImageImportRequest: Sendable {
     let step = Image.HistoryEntry(created: now, comment: message.isEmpty ? "Imported from \(source)" : message)
     let image = Image(
       persona: persona.name, tag: persona.tag, config: change.config, layers: [layer], history: [step], author: "",
-      dockerVersion: DockerReleaseConstants.version, created: now
+      dockerVersion: DockerReleaseConstants.version, created: now,
+      architecture: platform?.architecture ?? node.engine.architecture.rawValue
     ).withComputedID()
     try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
       engine.storeImage(image)

@@ -14,6 +14,7 @@ import Workloads
 struct ImagePullOperation: PendingAPIOperation {
   private let requestedReference: ImageReference
   private let login: String
+  private let platform: RequestedPlatform
   /// The pending registry request that lists the repository's tags.
   private var call: RegistryRequestID?
   private var waiting: [ImageReference]
@@ -22,7 +23,8 @@ struct ImagePullOperation: PendingAPIOperation {
   private var hasBegun = false
   private var hasPulledNewImage = false
 
-  init(_ reference: ImageReference, login: String) {
+  init(_ reference: ImageReference, login: String, platform: RequestedPlatform) {
+    self.platform = platform
     requestedReference = reference
     self.login = login
     waiting = [reference.withDefaultTag]
@@ -46,7 +48,8 @@ struct ImagePullOperation: PendingAPIOperation {
     let reference = waiting.removeFirst()
     let login = login
     reporter = PullProgressReporter(reference, previousImage: (try? node.engine.findImage(reference.familiar))?.id)
-    pull = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.beginPull(reference, login: login, at: now)
+    pull = node.mutateEngineAndDeliverEvents(at: now) { [platform] engine, _ in
+ engine.beginPull(reference, login: login, platform: platform, at: now)
     }
   }
 

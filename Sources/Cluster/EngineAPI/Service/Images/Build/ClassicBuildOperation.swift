@@ -214,10 +214,10 @@ struct ClassicBuildOperation: PendingAPIOperation {
   ) throws(ClassicBuildError) {
     var globals = ImageConfigEditor(ImageConfig())
     globals.arguments = arguments.globals
+    var requested = request.architecture
     if let platform, !platform.isEmpty {
-      // The platform is only validated: simulated images always have the engine's platform.
       let wanted = try globals.expandVariablesForClassicBuild(in: platform, of: step.instruction)
-      do throws(APIError) { _ = try ImagePlatformParser.parse(wanted) } catch {
+      do throws(APIError) { requested = try ImagePlatformParser.parse(wanted)?.architecture ?? requested } catch {
         throw ClassicBuildError("failed to parse platform \(wanted): \(error.message)")
       }
     }
@@ -232,6 +232,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
     }
     arguments.resetForNewStage()
     missesCache = false
+    architecture = requested ?? base?.architecture ?? node.engine.architecture.rawValue
     stages.append((stage, base))
     change = ImageConfigEditor(base?.config ?? ImageConfig())
     if !change.config.env.contains(where: { $0.hasPrefix("PATH=") }) { change.config.env.append(Self.defaultPath) }
@@ -264,13 +265,15 @@ struct ClassicBuildOperation: PendingAPIOperation {
     guard let reference, !wasPulled else { throw ClassicBuildError("No such image: \(name)") }
     pulled.append(name)
     let known = (try? node.engine.findImage(name))?.id
-    let pull = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.beginPull(reference, at: now) }
+    let pull = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.beginPull(reference, platform: .nativeIfAvailable, at: now) }
     wait = .pull(pull, PullProgressReporter(reference, previousImage: known), step)
     return nil
   }
 
   /// The image names that this build has already tried to pull.
   private var pulled: [String] = []
+  /// The architecture of the current stage.
+  private var architecture: String = ""
 
   private mutating func declareArguments(
     _ pairs: [DockerfileInstruction.NameValuePair], from instruction: DockerfileInstruction,
@@ -303,6 +306,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
     if request.ignoresCache || missesCache { return false }
     let known = node.engine.childImages(of: image?.id).first { child in
       child.step == commandLine && child.config == change.config && request.mayUseAsBuildCache(child, on: node.engine)
+        && node.engine.architectureName(of: child) == architecture
     }
     guard let known else {
       missesCache = true
@@ -345,9 +349,10 @@ struct ClassicBuildOperation: PendingAPIOperation {
     let config = change.config
     let author = change.author
     let base = node.engine.imageWithLayerContentsLoaded(image ?? Image.scratch(at: now))
-    let made = base.makeChildImage(
+    var made = base.makeChildImage(
       layer: layer, config: config, step: commandLine, author: author, dockerVersion: DockerReleaseConstants.version,
       at: now)
+    made.architecture = architecture
     let sealed = made.withComputedID()
     node.mutateEngine(at: now) { engine, out in
       engine.storeImage(sealed)

@@ -52,12 +52,14 @@ struct BuildKitBuildOperation: PendingAPIOperation {
   private var lines: [Int] = []
   private var count = (begun: 0, total: 0)
   private var announced: [BuildStageGraph.StageInput] = []
+  /// The architecture that `--platform` names for the current stage.
+  private var requestedArchitecture: String?
 
-  init(_ body: [UInt8]) throws(APIError) {
+  init(_ body: [UInt8], on architecture: MachineArchitecture) throws(APIError) {
     guard let order = BuildKitRequest(body) else {
       throw APIError(.invalidParameter, "the body is not a valid build request: use POST /build or /grpc")
     }
-    do throws(BuildKitError) { graph = try BuildStageGraph(order) } catch {
+    do throws(BuildKitError) { graph = try BuildStageGraph(order, on: architecture) } catch {
       throw APIError(.invalidParameter, error.message)
     }
     self.order = order
@@ -162,8 +164,9 @@ struct BuildKitBuildOperation: PendingAPIOperation {
     throws(BuildKitError)
   {
     let plan = graph.stages[number]
-    do throws(APIError) { _ = try ImagePlatformParser.parse(plan.platform) } catch {
-      throw BuildKitError("failed to parse platform \(plan.platform): \(error.message)")
+    let platform = plan.platform.isEmpty ? order.options["platform"] ?? "" : plan.platform
+    do throws(APIError) { requestedArchitecture = try ImagePlatformParser.parse(platform)?.architecture } catch {
+      throw BuildKitError("failed to parse platform \(platform): \(error.message)")
     }
     self.number = number
     count = (0, plan.steps.count(where: \.instruction.changesFiles))
@@ -187,6 +190,7 @@ struct BuildKitBuildOperation: PendingAPIOperation {
     throws(BuildKitError)
   {
     stage = try sources.makeStage(basedOn: graph.stages[number].base, on: node.engine)
+    stage.architecture = requestedArchitecture ?? stage.architecture ?? node.engine.architecture.rawValue
     // A stage inherits the build arguments of its base stage.
     arguments.resetForNewStage()
     for pair in stage.configEditor.arguments {
@@ -291,11 +295,7 @@ struct BuildKitBuildOperation: PendingAPIOperation {
         throw BuildKitError(error.message)
       }
     }
-    // BuildKit prints no such lines. They are sent as progress, because a terminal clears a finished step's output.
-    if let platform = order.options["platform"], !ImagePlatformParser.isSupportedPlatform(platform) {
-      context.sendBuildEvents(
-        .progress("Runs on \(BuildStageGraph.platform) like all images of a lab, though built for \(platform)"))
-    }
+    // BuildKit prints no such line. It is sent as progress, because a terminal clears a finished step's output.
     if let behaviour = node.engine.builtImageDescription(of: image, tags: []) {
       context.sendBuildEvents(.progress(behaviour.message))
     }

@@ -26,7 +26,7 @@ struct BuildKitInputResolver: Sendable {
   ) {
     if !alwaysPull, (try? node.engine.findImage(reference.familiar)) != nil { return }
     pulls[reference.familiar] = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
-      engine.beginPull(reference, at: now)
+      engine.beginPull(reference, platform: .nativeIfAvailable, at: now)
     }
   }
 

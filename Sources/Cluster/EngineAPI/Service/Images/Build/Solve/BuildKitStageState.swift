@@ -12,6 +12,7 @@ struct BuildKitStageState: Sendable {
   /// The stage's cache key, which is a digest of every input that has affected the stage's files. An image config
   /// setting counts as an input only if a step depends on it.
   private(set) var key: String
+  var architecture: String?
   private let base: Image
   private var layers: [Image.Layer]
   private var history: [Image.HistoryEntry]
@@ -23,6 +24,7 @@ struct BuildKitStageState: Sendable {
   /// loaded.
   init(on base: Image) {
     self.base = base
+    architecture = base.architecture
     layers = base.layers
     history = base.history
     changedAt = base.created
@@ -71,7 +73,7 @@ struct BuildKitStageState: Sendable {
   var image: Image {
     Image(
       persona: base.persona, tag: base.personaTag, config: configEditor.config, layers: layers, history: history,
-      author: configEditor.author, dockerVersion: "", created: changedAt
+      author: configEditor.author, dockerVersion: "", created: changedAt, architecture: architecture
     ).withComputedID()
   }
 }

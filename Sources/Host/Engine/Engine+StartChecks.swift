@@ -1,0 +1,82 @@
+import EngineTypes
+import Shell
+import SimBase
+import Workloads
+
+/// The reasons why a container exits before its program runs: an image for another architecture, or a setting that
+/// the image's entrypoint refuses.
+extension Engine {
+  /// Replaces the program of a starting container with one that prints the error and exits, if a check fails.
+  mutating func applyStartChecks(to containerNumber: ContainerNumber, at now: Instant) {
+    let imageID = disk.containers[existing: containerNumber].image
+    let needsChecks = disk.images.read(imageID) {
+      $0.architecture != nil || ImageStartRules.byImage.contains($0.persona)
+    }
+    guard needsChecks == true, let image = disk.images[imageID], !image.isReal,
+      !memory.buildSteps.contains(containerNumber), capturedRunningReason(of: containerNumber) == nil
+    else { return }
+    guard canExecute(image) else {
+      let program = disk.containers[existing: containerNumber].config.value.commandLine.first ?? ""
+      let folder = program.contains("/") ? "" : program.hasSuffix(".sh") ? "/usr/local/bin/" : "/bin/"
+      return failAtStart(containerNumber, message: "exec \(folder)\(program): exec format error", exitCode: 255)
+    }
+    guard var checker = makeStartChecker(for: containerNumber, image: image) else { return }
+    let isEnforced = config.library.value.enforcesStartChecks
+    do {
+      try checker.check(at: VirtualTimeEpoch.fixed.date(at: now))
+      if isEnforced, let marker = checker.newDataMarker { initializeDataFolder(of: containerNumber, marker, at: now) }
+    } catch {
+      if isEnforced { return failAtStart(containerNumber, message: error.message, exitCode: 1) }
+      memory.running[existing: containerNumber].substitutions.notes.append(
+        "it runs here, but its real image would exit with these settings: \(error.summary)")
+    }
+  }
+
+  /// Returns nil unless the container runs its server through the entrypoint that the catalogue describes.
+  private mutating func makeStartChecker(for containerNumber: ContainerNumber, image: Image) -> ImageStartChecker? {
+    guard let rules = ImageStartRules.byImage[image.persona],
+      !config.library.value.userPersonas.contains(where: { $0.name == image.persona })
+    else { return nil }
+    let container = disk.containers[existing: containerNumber]
+    let settings = container.config.value
+    // `bitnami/mysql` has the persona of `mysql`, but another entrypoint.
+    if let reference = try? ImageReference(settings.image), reference.lastComponent == image.persona,
+      !image.isLocallyCreated, ![image.persona, "library/" + image.persona].contains(reference.path)
+    {
+      return nil
+    }
+    let original = persona(ofImage: image.id).value.config
+    let entrypoint = original.entrypoint ?? []
+    let command = Array(settings.commandLine.dropFirst(entrypoint.count))
+    guard settings.commandLine.starts(with: entrypoint), command == original.command || rules.apply(toCommand: command)
+    else { return nil }
+    if image.isLocallyCreated, initialFileSystem(of: containerNumber).exists("/usr/local/bin/docker-entrypoint.sh") {
+      return nil
+    }
+    return ImageStartChecker(
+      rules, tag: image.personaTag, settings: settings.env + command,
+      mountTargets: container.mounts.map { FileTree.normalizedPath($0.target) }
+    ) { [self] path in
+      // In these images, /var/run is a link to /run.
+      let target = path.hasPrefix("/var/run/") ? String(path.dropFirst("/var".count)) : path
+      let bytes = readFile(at: path, in: containerNumber) ?? readFile(at: target, in: containerNumber)
+      return bytes.map { String(decoding: $0, as: UTF8.self) }
+    }
+  }
+
+  private mutating func initializeDataFolder(of containerNumber: ContainerNumber, _ marker: Persona.File, at now: Instant) {
+    var files = checkOutFiles(of: containerNumber, at: now)
+    defer { checkInFiles(files, of: containerNumber, at: now) }
+    do throws(FileError) {
+      try files.makeDirectory(FileTree.parentDirectory(of: marker.path), createsParents: true, at: now)
+      try files.write(marker.path, contents: Array(marker.text.utf8), at: now)
+    } catch {
+      failAtStart(containerNumber, message: "could not create \(marker.path.goQuoted): \(error.message)", exitCode: 1)
+    }
+  }
+
+  private mutating func failAtStart(_ containerNumber: ContainerNumber, message: String, exitCode: Int32) {
+    let program = SimulatedProgram(prologue: [.writeError(message)], ending: .exit(exitCode), onStop: .none)
+    memory.running[existing: containerNumber].launch = .program(Shared(program))
+  }
+}

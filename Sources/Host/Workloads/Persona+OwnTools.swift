@@ -1,0 +1,29 @@
+import SimBase
+
+// What happens when a container runs one of its image's tools that the lab knows by name only.
+
+extension Persona {
+  /// Returns whether the catalogue lists a tool for this image, which has no model.
+  func isListedToolOfUnknownImage(_ name: String) -> Bool {
+    runsAnything && ImageTools.tools(ofImage: self.name).contains(name)
+  }
+
+  /// Returns whether a command runs an application through a tool such as `npx`, so that a server can stand in for it.
+  func launchesApplication(_ commandLine: [String]) -> Bool {
+    guard commandLine.count > 1, !Self.isFiniteAction(commandLine) else { return false }
+    let name = LocallyBuiltImage.baseName(commandLine[0])
+    return ImageTools.launchers.contains(name) && hasTool(named: name)
+      && KnownServerCommandLine.recognizeServer(commandLine, in: "/") == nil
+  }
+
+  /// Returns whether a command only prepares an application, as `pip install` does. A start script goes on without it.
+  public func isPreparation(_ commandLine: [String]) -> Bool {
+    let name = LocallyBuiltImage.baseName(commandLine.first ?? "")
+    return ImageTools.installers.contains(name) || ImageTools.launchers.contains(name)
+      || commandLine.dropFirst().starts(with: ["-m", "pip"]) || isListedToolOfUnknownImage(name)
+  }
+
+  static func isFiniteAction(_ commandLine: [String]) -> Bool {
+    commandLine.count > 1 && ImageTools.finiteActions.contains(commandLine[1])
+  }
+}
