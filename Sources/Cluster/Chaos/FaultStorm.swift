@@ -112,6 +112,11 @@ public struct FaultStorm: Sendable {
       between(&self)
       users.collectResponses(in: &lab)
       users.performManualRecovery(in: &lab)
+      if users.isSwarmLost {
+        report.isSwarmLost = true
+        unmet = []
+        break
+      }
       users.sendRepairRequests(in: &lab)
       addManualInterventionsToReport()
       unmet = users.describeUnfinishedRecovery(in: lab)

@@ -23,6 +23,8 @@ public struct FaultStormReport: Sendable, CustomStringConvertible {
   public internal(set) var skippedSteps: Int = 0
   /// The manual interventions that the swarm needed to recover.
   public var rescues: [String] = []
+  /// Whether the quorum was lost for good under autolock. A real swarm cannot recover from that either.
+  public internal(set) var isSwarmLost: Bool = false
   /// How many user requests succeeded.
   public private(set) var acknowledged = 0
   /// The invariant checker's statistics.
@@ -38,7 +40,7 @@ public struct FaultStormReport: Sendable, CustomStringConvertible {
 
   init(_ plan: FaultStormParameters) { self.plan = plan }
 
-  /// Whether no invariant was violated and the swarm recovered.
+  /// Whether no invariant was violated and the swarm recovered wherever a real one would.
   public var isClean: Bool { violations.isEmpty && unmet.isEmpty }
   /// Whether the fault test exercised the swarm at all: it injected faults, wrote Raft entries and completed user
   /// requests.
@@ -75,10 +77,11 @@ public struct FaultStormReport: Sendable, CustomStringConvertible {
 
   /// A one-line summary of the result and the statistics.
   public var summary: String {
-    "\(isClean ? "clean" : "FAILED") at \(end): \(kills) kills, \(restarts) restarts, \(cuts) cuts, \(acknowledged) "
+    let outcome = isSwarmLost ? "not recoverable (quorum lost under autolock)" : "recovered in \(recovery)"
+    return "\(isClean ? "clean" : "FAILED") at \(end): \(kills) kills, \(restarts) restarts, \(cuts) cuts, \(acknowledged) "
       + "requests done, \(checkCounts.elections) elections, \(checkCounts.entries) entries, \(checkCounts.placements) placements, "
       + "\(events) events, \(skippedSteps) steps skipped, \(rescues.count) rescues by hand, "
-      + "recovered in \(recovery), trace \(traceHex) seed \(plan.seed)"
+      + "\(outcome), trace \(traceHex) seed \(plan.seed)"
   }
 
   mutating func recordFinalResults(

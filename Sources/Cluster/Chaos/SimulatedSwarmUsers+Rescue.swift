@@ -13,7 +13,7 @@ import World
 ///
 /// | A swarm where | is stuck because | and the operator |
 /// |---|---|---|
-/// | most Raft members are gone for good | no election can be won | makes the other managers leave, and forces a new cluster on the one with the longest log |
+/// | most Raft members are gone for good | no election can be won | makes the other managers leave, and forces a new cluster on the one with the longest log; under autolock that would fail, so the storm ends |
 /// | a node knows only former managers | it never tries other nodes | makes it leave and join again |
 /// | a worker is still a Raft member | the member never responds, but counts towards the quorum | makes it leave and join again |
 /// | an unwanted slot counts as filled | updates remove running slots in its place | removes and recreates the service |
@@ -67,6 +67,8 @@ extension SimulatedSwarmUsers {
         trackHowLongConditionHolds(
           named: "the quorum is lost", isTrue: isQuorumLost(at: best, in: lab.world), at: lab.now))
     else { return }
+    isSwarmLost = lab.world[best].hasEncryptedKeys
+    if isSwarmLost { return }
     // The other managers must leave first, or they would rejoin and might be demoted a moment later.
     let others = lab.world.hosts.filter {
       $0 != best && lab.world[$0].isUp && lab.world[$0].certificateRole == .manager

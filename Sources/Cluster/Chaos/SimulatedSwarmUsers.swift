@@ -56,6 +56,8 @@ struct SimulatedSwarmUsers: Sendable {
 
   /// Descriptions of the manual interventions made because Docker does not recover by itself.
   var rescues: [String] = []
+  /// Whether the swarm has lost its quorum for good under autolock, from which Docker has no way back.
+  var isSwarmLost: Bool = false
   /// Services that were removed and are waiting to be recreated.
   var servicesToRecreate: [FaultStormServiceSpec] = []
   /// The time at which each monitored problem began, keyed by the problem's name. The simulated users consult it to

@@ -52,7 +52,10 @@ extension Diagnosis {
         for mount in stuck.spec.container?.mounts ?? [] where mount.volumeOptions?.driver != nil {
           suggestUpdate(of: service, flags: "--mount-rm", mount.target)
         }
-      case .hostPort, .platform, .volumes: break
+      case .platform:
+        // Naming the image again makes the client read its platforms again.
+        if let image = stuck.spec.container?.image { suggestUpdate(of: service, flags: "--image", image) }
+      case .hostPort, .volumes: break
       }
     }
   }

@@ -18,33 +18,40 @@ extension Engine {
     }
     switch name {
     case "pg_isready":
-      if !Engine.commandTargetsLocalhost(commandLine) { return nil }
-      if commandLine.contains("-q") { return BuiltinCommandResult(code: isUp ? 0 : 2) }
+      guard Self.targetsOwnServer(commandLine, portFlag: "-p", defaultPort: "5432") else { return nil }
+      if commandLine.contains("-q") || commandLine.contains("--quiet") { return BuiltinCommandResult(code: isUp ? 0 : 2) }
       let prefix = "/var/run/postgresql:5432 - "
       return BuiltinCommandResult(
         code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
-      if !Engine.commandTargetsLocalhost(commandLine) { return nil }
+      guard Self.targetsOwnServer(commandLine, portFlag: "-P", defaultPort: "3306"),
+        commandLine.contains(where: ["ping", "status", "version"].contains)
+      else { return nil }
       return healthCheckResult(
-        successOutput: "mysqld is alive",
+        successOutput: commandLine.contains("ping") ? "mysqld is alive" : "mysqld is alive; a lab has no further details",
         failureMessage: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
     case "healthcheck.sh": return BuiltinCommandResult(code: isUp ? 0 : 1)
     case "rabbitmq-diagnostics", "rabbitmqctl":
+      let questions: [String] = ["ping", "status", "await_startup", "is_running", "node_health_check"]
+      guard commandLine.contains(where: { questions.contains($0) || $0.hasPrefix("check_") }) else { return nil }
       return healthCheckResult(
         successOutput: commandLine.contains("ping") ? "Ping succeeded" : "Node rabbit@localhost is up and running",
         failureMessage: "Error: unable to perform an operation on node 'rabbit@localhost'.", failureExitCode: 69)
     case "mongo", "mongosh":
+      guard Self.targetsOwnServer(commandLine, portFlag: "--port", defaultPort: "27017") else { return nil }
       guard commandLine.contains(where: { $0.includes("ping") || $0.includes("hello") }) else { return nil }
       return healthCheckResult(
         successOutput: commandLine.contains { $0.includes(".ok") } ? "1" : "{ ok: 1 }",
         failureMessage: "MongoNetworkError: connect ECONNREFUSED 127.0.0.1:27017")
     case "psql":
+      guard Self.targetsOwnServer(commandLine, portFlag: "-p", defaultPort: "5432") else { return nil }
       guard let query = commandLine.last?.lowercased(), query.hasPrefix("select 1") else { return nil }
       return healthCheckResult(
         successOutput: " ?column? \n----------\n        1\n(1 row)\n",
         failureMessage: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed",
         failureExitCode: 2)
     case "mariadb", "mysql":
+      guard Self.targetsOwnServer(commandLine, portFlag: "-P", defaultPort: "3306") else { return nil }
       guard let query = commandLine.last?.lowercased(), query.includes("select 1") else { return nil }
       return healthCheckResult(
         successOutput: "1\n1", failureMessage: "ERROR 2002 (HY000): Can't connect to local server through socket")
@@ -57,14 +64,19 @@ extension Engine {
     isServingRequests(containerNumber) ? 0 : 1
   }
 
-  /// Returns whether a health check command targets the local host.
-  private static func commandTargetsLocalhost(_ commandLine: [String]) -> Bool {
-    var host: String?
-    for (index, word) in commandLine.enumerated() {
-      if word == "-h" || word == "--host" { host = index + 1 < commandLine.count ? commandLine[index + 1] : nil }
-      if word.hasPrefix("--host=") { host = String(word.dropFirst(7)) }
-      if word.hasPrefix("-h"), word.count > 2 { host = String(word.dropFirst(2)) }
+  /// Returns whether a client's command names neither another host nor another port.
+  private static func targetsOwnServer(_ commandLine: [String], portFlag: String, defaultPort: String) -> Bool {
+    let host = optionValue("-h", or: "--host", in: commandLine) ?? "localhost"
+    let port = optionValue(portFlag, or: "--port", in: commandLine) ?? defaultPort
+    return host.hasPrefix("/") || ["localhost", "127.0.0.1", "::1", "0.0.0.0"].contains(host) && port == defaultPort
+  }
+
+  private static func optionValue(_ short: String, or long: String, in commandLine: [String]) -> String? {
+    for (index, word) in commandLine.enumerated().reversed() {
+      if word == short || word == long { return commandLine.dropFirst(index + 1).first }
+      if word.hasPrefix(long + "=") { return String(word.dropFirst(long.count + 1)) }
+      if word.hasPrefix(short) { return String(word.dropFirst(short.count)) }
     }
-    return host.map { ["localhost", "127.0.0.1", "::1", "0.0.0.0"].contains($0) || $0.hasPrefix("/") } ?? true
+    return nil
   }
 }

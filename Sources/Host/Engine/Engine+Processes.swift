@@ -247,6 +247,9 @@ extension Engine {
     // The user was validated at start, but `/etc/passwd` may have changed since; fall back to root.
     setting.user = (try? resolveUser(user, of: containerNumber, at: now)) ?? UserIdentity()
     setting.user.capabilities = capabilities(of: setting.user, in: container, persona: setting.persona.value)
+    if let limit = dockerVersion.release.containerFileLimit {
+      setting.limits["nofile"] = ProcessResourceLimit(soft: limit.soft, hard: limit.hard)
+    }
     for limit in container.host.value.limits ?? [] {
       setting.limits[limit.name] = ProcessResourceLimit(soft: limit.soft, hard: limit.hard)
     }

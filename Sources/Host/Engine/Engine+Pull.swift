@@ -21,6 +21,8 @@ public struct ActiveImagePull: Sendable {
   /// The registry credentials.
   let login: String
   let platform: RequestedPlatform
+  /// Whether the progress has a line for each layer's checksum. The containerd image store prints none.
+  public let reportsChecksums: Bool
   /// The image that the registry resolved; nil until the registry has replied.
   public internal(set) var image: Image?
   /// Whether the engine already had this image under this name.
@@ -84,7 +86,7 @@ extension Engine {
     let id = ImagePullID(number: memory.nextPull)
     let answersAt = now + randomDelay(config.costs.manifest)
     memory.pulls[id] = ActiveImagePull(
-      reference: reference.withDefaultTag, login: login, platform: platform, answersAt: answersAt, nextDeadline: answersAt,
+      reference: reference.withDefaultTag, login: login, platform: platform, reportsChecksums: !config.daemon.usesContainerdImageStore, answersAt: answersAt, nextDeadline: answersAt,
       endsAt: .distantFuture)
     memory.deadlines.set(.pull(id), to: answersAt)
     return id

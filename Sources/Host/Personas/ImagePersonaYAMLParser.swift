@@ -45,7 +45,7 @@ struct ImagePersonaYAMLParser {
     if let base = fields["from"] { persona = try basePersona(base) }
     // Traefik's version decides how its configuration is read, and the tag of another image does not give it.
     if persona.name == "traefik", persona.release == nil, reference.lastComponent != "traefik" {
-      persona.release = "3.0.0"
+      persona.release = "3.6.1"
     }
     persona.name = reference.familiarName
     persona.tags = try fields["tags"]?.stringValues() ?? []

@@ -23,6 +23,9 @@ struct InformationalCommand {
     guard let inquiry = page.inquiries.first(where: { $0.triggerArguments.contains(commandLine[1]) }) else {
       return nil
     }
+    if name == "nginx", let refusal = unsupportedNginxArguments(commandLine) {
+      return SimulatedProgram(prologue: [.writeError("nginx: " + refusal)], ending: .exit(1), onStop: .none)
+    }
     let isOwn = LocallyBuiltImage.baseName(persona.name) == page.image
     let version = isOwn ? persona.release ?? page.version : page.version
     let text = inquiry.outputText.replacing("{version}", with: version)
@@ -32,6 +35,14 @@ struct InformationalCommand {
     return SimulatedProgram(
       prologue: check + [inquiry.writesToStandardError ? .writeError(text) : .print(text)], ending: .exit(0),
       onStop: .none)
+  }
+
+  private static func unsupportedNginxArguments(_ commandLine: [String]) -> String? {
+    if commandLine[1] == "-s", !commandLine.contains(where: ["reload", "reopen"].contains) {
+      return "this signal is not modelled; use `-s reload`, or `docker stop`"
+    }
+    guard commandLine.contains("-c"), !commandLine.contains("/etc/nginx/nginx.conf") else { return nil }
+    return "-c is not modelled with \(commandLine[1]); leave it out to use the container's own configuration"
   }
 
   /// A known program's version number, and its commands that only print information and exit, such as `--version`.
@@ -95,8 +106,8 @@ struct InformationalCommand {
       "memcached": KnownProgram(
         "memcached", "1.6.39", makeVersionCommand(output: "memcached {version}", triggers: "-V")),
       "traefik": KnownProgram(
-        "traefik", "3.5.3",
-        makeVersionCommand(output: "Version:      {version}\nCodename:     chabichou", triggers: "version")),
+        "traefik", "3.6.1",
+        makeVersionCommand(output: "Version:      {version}\nCodename:     ramequin", triggers: "version")),
       "registry": KnownProgram(
         "registry", "3.0.0",
         makeVersionCommand(output: "/bin/registry github.com/distribution/distribution/v3 v{version}", triggers: "-v")),

@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 
 /// Estimates which tags Docker's official images have: published versions, optionally with variant names. For example,
@@ -12,7 +13,7 @@ enum OfficialImageTags {
   static func isPlausibleTag(_ tag: String, ofImage name: String) -> Bool {
     guard let newest = newest[name] else { return true }
     // Traefik names each release after a cheese.
-    if name == "traefik", cheeses.contains(String(tag.prefix { $0 != "-" })) { return true }
+    if name == "traefik", LegacyDockerClient.traefikCodeNames.contains(String(tag.prefix { $0 != "-" })) { return true }
     let hasMark = imagesWithVPrefix.contains(name) && tag.hasPrefix("v")
     let parts = (hasMark ? tag.dropFirst() : tag[...]).split(separator: "-", omittingEmptySubsequences: false)
     return zip(parts, 0...).allSatisfy { part, index in
@@ -50,13 +51,6 @@ enum OfficialImageTags {
 
   /// The images whose version tags start with `v`.
   private static let imagesWithVPrefix = ["traefik"]
-
-  private static let cheeses = [
-    "banon", "beaufort", "brie", "cantal", "chabichou", "chaource", "chevrotin", "comte", "epoisses", "livarot",
-    "maroilles", "mimolette", "montdor", "munster", "picodon", "ramequin", "rocamadour", "saintmarcelin",
-    "saintnectaire",
-    "vacherin",
-  ]
 
   private static let variants: Set<String> = [
     "argon", "artful", "boron", "carbon", "cosmic", "disco", "dubnium", "eoan", "erbium", "fermium", "forky", "gallium",

@@ -25,11 +25,8 @@ extension Persona {
   }
 
   public var proxyKind: ReverseProxyKind? {
-    guard case .traefik? = proxySite?.proxyKind, let major = release?.drop(while: { $0 == "v" }).first?.wholeNumberValue
-    else {
-      return proxySite?.proxyKind
-    }
-    return .traefik(major: major)
+    guard case .traefik? = proxySite?.proxyKind, let release else { return proxySite?.proxyKind }
+    return .traefik(release: release)
   }
 
   /// Returns the services that run a reverse proxy with this configuration: one for each listening port, and one

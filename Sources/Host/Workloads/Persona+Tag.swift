@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 
 extension Persona {
@@ -9,8 +10,9 @@ extension Persona {
     guard let tag else { return self }
     var persona = self
     let version = tag.prefix { $0 != "-" }.drop { $0 == "v" }
+    if release == nil, name == "traefik" { persona.release = LegacyDockerClient.traefikRelease(ofFloatingTag: tag) }
     // A persona that starts from a tagged image keeps that version: its own tag says nothing about the program.
-    if release == nil, version.first?.isNumber ?? false, version.allSatisfy({ $0.isNumber || $0 == "." }) {
+    if persona.release == nil, version.first?.isNumber ?? false, version.allSatisfy({ $0.isNumber || $0 == "." }) {
       let missing = max(0, 2 - version.count { $0 == "." })
       persona.release = version + String(repeating: ".0", count: missing)
     }

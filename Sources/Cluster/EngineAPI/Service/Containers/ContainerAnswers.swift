@@ -10,7 +10,7 @@ import Workloads
 
 extension SimulatedAPIResponse {
   static func createContainer(
-    named name: String, body json: JSON, for version: APIVersion, on node: inout SwarmNode, at now: Instant
+    named name: String, body json: JSON, namesPlatform: Bool, for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     let creation: ContainerCreateRequest
     do { creation = try ContainerCreateRequest(name: name, body: json, for: version) } catch { throw APIError(error) }
@@ -19,6 +19,7 @@ extension SimulatedAPIResponse {
       try engine.createContainer(creation.spec, at: now, into: &out)
     }
     var warnings = creation.warnings
+    if !namesPlatform, let warning = node.engine.platformWarning(for: id) { warnings.append(warning) }
     if node.engine.isModelOfRealContainer(id) {
       warnings.append("swarmlab: this container " + UnsimulatedFeature.modelOfRealContainer)
     }

@@ -69,7 +69,7 @@ public struct ImageCommitRequest: Sendable {
       let parent = (try? engine.findImage(known.image.description)) ?? Image.scratch(at: now)
       let image = engine.imageWithLayerContentsLoaded(parent).makeChildImage(
         layer: layer, config: settings, step: [known.path] + known.arguments, author: author, comment: comment,
-        dockerVersion: DockerReleaseConstants.version, at: now
+        dockerVersion: engine.dockerVersion.release.number, at: now
       ).withComputedID()
       engine.storeImage(image)
       engine.emitEvent("create", ofImage: image.id, at: now, into: &out)
@@ -138,7 +138,7 @@ public struct ImageImportRequest: Sendable {
     let step = Image.HistoryEntry(created: now, comment: message.isEmpty ? "Imported from \(source)" : message)
     let image = Image(
       persona: persona.name, tag: persona.tag, config: change.config, layers: [layer], history: [step], author: "",
-      dockerVersion: DockerReleaseConstants.version, created: now,
+      dockerVersion: node.engine.dockerVersion.release.number, created: now,
       architecture: platform?.architecture ?? node.engine.architecture.rawValue
     ).withComputedID()
     try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in

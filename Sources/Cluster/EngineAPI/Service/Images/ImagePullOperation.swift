@@ -68,7 +68,9 @@ struct ImagePullOperation: PendingAPIOperation {
       sendProgress(reporter.takeNewProgressLines(state, at: context.now), &context)
     case .notice(.pulled(let id, let error)) where id == pull:
       pull = nil
-      if let error { return finishWithError(APIError(error), &context) }
+      if let error {
+ let message = node.engine.message(ofPullError: error, for: reporter.reference)
+ return finishWithError(APIError(APIError(error).cause, message), &context) }
       guard let image = try? node.engine.findImage(reporter.reference.familiar) else {
         return finishWithError(APIError(.noSuchImage(reporter.reference.familiar)), &context)
       }

@@ -10,6 +10,7 @@ struct PullProgressReporter: Sendable {
   private let known: ImageID?
   private var layers = SortedMap<String, LayerProgressReporter>()
   private var hasBegun = false
+  private var reportsChecksums: Bool = true
 
   /// Creates a reporter. `previousImage` is the image that had this name before the pull.
   init(_ reference: ImageReference, previousImage known: ImageID?) {
@@ -19,6 +20,7 @@ struct PullProgressReporter: Sendable {
 
   /// Returns the progress lines that describe the pull's advance since the last call.
   mutating func takeNewProgressLines(_ state: ActiveImagePull, at now: Instant) -> [DatePlaceholderBuffer] {
+    reportsChecksums = state.reportsChecksums
     var lines = takeHeaderLinesIfUnsent()
     for (layer, state) in state.progress(at: now) { lines += layerProgressLines(for: layer, state: state) }
     return lines
@@ -61,7 +63,7 @@ struct PullProgressReporter: Sendable {
     -> [DatePlaceholderBuffer]
   {
     var story = layers[layer.digest] ?? LayerProgressReporter(layer)
-    let lines = story.advanceAndReportProgress(to: state).map(\.bytes)
+    let lines = story.advanceAndReportProgress(to: state, reportsChecksum: reportsChecksums).map(\.bytes)
     layers[layer.digest] = story
     return lines
   }
@@ -85,7 +87,7 @@ private struct LayerProgressReporter: Sendable {
 
   /// Records a layer's new download state and returns the progress lines to print. Each phase that the layer has passed
   /// since the last call gets one line, and so does its current phase.
-  mutating func advanceAndReportProgress(to state: ActiveImagePull.LayerState) -> [ImageTransferProgressMessage] {
+  mutating func advanceAndReportProgress(to state: ActiveImagePull.LayerState, reportsChecksum: Bool) -> [ImageTransferProgressMessage] {
     let id = String(layer.digest.prefix(12))
     func makeProgressLine(status: String) -> ImageTransferProgressMessage {
       ImageTransferProgressMessage(status: status, layer: id)
@@ -106,7 +108,8 @@ private struct LayerProgressReporter: Sendable {
         ImageTransferProgressMessage(status: "Downloading", layer: id, current: bytes, total: layer.downloadSize))
     case .extracting, .complete:
       if tryAdvancePhase(to: .downloaded) {
-        lines += [makeProgressLine(status: "Verifying Checksum"), makeProgressLine(status: "Download complete")]
+        if reportsChecksum { lines.append(makeProgressLine(status: "Verifying Checksum")) }
+        lines.append(makeProgressLine(status: "Download complete"))
       }
     }
     if case .extracting(let bytes) = state {

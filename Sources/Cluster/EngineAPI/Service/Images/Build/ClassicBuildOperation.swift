@@ -350,7 +350,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
     let author = change.author
     let base = node.engine.imageWithLayerContentsLoaded(image ?? Image.scratch(at: now))
     var made = base.makeChildImage(
-      layer: layer, config: config, step: commandLine, author: author, dockerVersion: DockerReleaseConstants.version,
+      layer: layer, config: config, step: commandLine, author: author, dockerVersion: node.engine.dockerVersion.release.number,
       at: now)
     made.architecture = architecture
     let sealed = made.withComputedID()
