@@ -116,6 +116,7 @@ import Workloads
     var rig = Rig()
     var config = ContainerConfig()
     config.image = image
+    config.env = ["POSTGRES_PASSWORD=example", "MYSQL_ROOT_PASSWORD=example"]
     config.healthCheck = HealthCheck(test: test, interval: .seconds(1), retries: 3)
     let id = try rig.create(ContainerSpec(config: config))
     try rig.start(id)

@@ -17,6 +17,7 @@ import World
   {
     var library = ImagePersonaLibrary(userPersonas: personas)
     library.standIns = standIns
+    library.enforcesStartChecks = false
     var engine = EngineConfig()
     engine.library = Shared(library)
     var lab = try Simulation.makeSwarm(managers: 1, workers: 0, seed: 3, engine: engine)

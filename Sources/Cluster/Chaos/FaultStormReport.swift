@@ -78,7 +78,8 @@ public struct FaultStormReport: Sendable, CustomStringConvertible {
   /// A one-line summary of the result and the statistics.
   public var summary: String {
     let outcome = isSwarmLost ? "not recoverable (quorum lost under autolock)" : "recovered in \(recovery)"
-    return "\(isClean ? "clean" : "FAILED") at \(end): \(kills) kills, \(restarts) restarts, \(cuts) cuts, \(acknowledged) "
+    return
+      "\(isClean ? "clean" : "FAILED") at \(end): \(kills) kills, \(restarts) restarts, \(cuts) cuts, \(acknowledged) "
       + "requests done, \(checkCounts.elections) elections, \(checkCounts.entries) entries, \(checkCounts.placements) placements, "
       + "\(events) events, \(skippedSteps) steps skipped, \(rescues.count) rescues by hand, "
       + "\(outcome), trace \(traceHex) seed \(plan.seed)"

@@ -65,7 +65,8 @@ struct Diagnosis {
     diagnoseMachines([host])
     if let swarm { diagnoseQuorum(of: swarm) }
     if world[host].isUp, world[host].localState == .inactive, !world[host].hasEncryptedKeys {
- suggestJoiningSwarm(host, swarm: swarm) }
+      suggestJoiningSwarm(host, swarm: swarm)
+    }
     guard let swarm, let node = Self.swarmNode(of: host, in: swarm) else { return }
     state = "Node \(name) is a \(node.role.apiName): \(node.status.state.apiName), \(node.spec.availability.apiName)."
     if node.status.state != .ready {

@@ -19,7 +19,9 @@ extension Engine {
     switch name {
     case "pg_isready":
       guard Self.targetsOwnServer(commandLine, portFlag: "-p", defaultPort: "5432") else { return nil }
-      if commandLine.contains("-q") || commandLine.contains("--quiet") { return BuiltinCommandResult(code: isUp ? 0 : 2) }
+      if commandLine.contains("-q") || commandLine.contains("--quiet") {
+        return BuiltinCommandResult(code: isUp ? 0 : 2)
+      }
       let prefix = "/var/run/postgresql:5432 - "
       return BuiltinCommandResult(
         code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
@@ -28,7 +30,8 @@ extension Engine {
         commandLine.contains(where: ["ping", "status", "version"].contains)
       else { return nil }
       return healthCheckResult(
-        successOutput: commandLine.contains("ping") ? "mysqld is alive" : "mysqld is alive; a lab has no further details",
+        successOutput: commandLine.contains("ping")
+          ? "mysqld is alive" : "mysqld is alive; a lab has no further details",
         failureMessage: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
     case "healthcheck.sh": return BuiltinCommandResult(code: isUp ? 0 : 1)
     case "rabbitmq-diagnostics", "rabbitmqctl":

@@ -36,7 +36,9 @@ extension Engine {
 
   /// Returns the warning for a container of an image that was made for another architecture; nil for a native image.
   public func platformWarning(for id: ContainerID) -> String? {
-    guard let image = container(id)?.image, let foreign = disk.images[image]?.architecture, foreign != architecture.rawValue else { return nil }
+    guard let image = container(id)?.image, let foreign = disk.images[image]?.architecture,
+      foreign != architecture.rawValue
+    else { return nil }
     return "The requested image's platform (linux/\(foreign)) does not match the detected host platform "
       + "(\(nativePlatform)) and no specific platform was requested"
   }

@@ -1,3 +1,4 @@
+import EngineTypes
 import Shell
 import SimBase
 import SimServers

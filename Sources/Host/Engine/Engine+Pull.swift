@@ -81,12 +81,15 @@ public struct ActiveImagePull: Sendable {
 /// in order. `.pulled` is posted at the end. Concurrent pulls of one image proceed independently.
 extension Engine {
   /// Starts pulling an image.
-  public mutating func beginPull(_ reference: ImageReference, login: String = "", platform: RequestedPlatform = .native, at now: Instant) -> ImagePullID {
+  public mutating func beginPull(
+    _ reference: ImageReference, login: String = "", platform: RequestedPlatform = .native, at now: Instant
+  ) -> ImagePullID {
     memory.nextPull += 1
     let id = ImagePullID(number: memory.nextPull)
     let answersAt = now + randomDelay(config.costs.manifest)
     memory.pulls[id] = ActiveImagePull(
-      reference: reference.withDefaultTag, login: login, platform: platform, reportsChecksums: !config.daemon.usesContainerdImageStore, answersAt: answersAt, nextDeadline: answersAt,
+      reference: reference.withDefaultTag, login: login, platform: platform,
+      reportsChecksums: !config.daemon.usesContainerdImageStore, answersAt: answersAt, nextDeadline: answersAt,
       endsAt: .distantFuture)
     memory.deadlines.set(.pull(id), to: answersAt)
     return id

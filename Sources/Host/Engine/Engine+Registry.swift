@@ -123,7 +123,10 @@ extension Engine {
   ) -> RegistryRequestID {
     memory.nextRegistryCall += 1
     let id = RegistryRequestID(number: memory.nextRegistryCall)
-    memory.registryCalls.append(RegistryRequest(id: id, reference: reference, image: image.map(pinningArchitecture), login: login, listsPlatforms: listsPlatforms))
+    memory.registryCalls.append(
+      RegistryRequest(
+        id: id, reference: reference, image: image.map(pinningArchitecture), login: login,
+        listsPlatforms: listsPlatforms))
     return id
   }
 

@@ -8,6 +8,9 @@ import Workloads
 extension Engine {
   /// Replaces the program of a starting container with one that prints the error and exits, if a check fails.
   mutating func applyStartChecks(to containerNumber: ContainerNumber, at now: Instant) {
+    if config.library.value.enforcesStartChecks, let message = legacyClientStartError(of: containerNumber) {
+      return failAtStart(containerNumber, message: message, exitCode: 1)
+    }
     let imageID = disk.containers[existing: containerNumber].image
     let needsChecks = disk.images.read(imageID) {
       $0.architecture != nil || ImageStartRules.byImage.contains($0.persona)
@@ -50,7 +53,9 @@ extension Engine {
     let command = Array(settings.commandLine.dropFirst(entrypoint.count))
     guard settings.commandLine.starts(with: entrypoint), command == original.command || rules.apply(toCommand: command)
     else { return nil }
-    if image.isLocallyCreated, initialFileSystem(of: containerNumber).exists("/usr/local/bin/docker-entrypoint.sh") {
+    let replacesEntrypoint =
+      image.isLocallyCreated && initialFileSystem(of: containerNumber).exists("/usr/local/bin/docker-entrypoint.sh")
+    if replacesEntrypoint {
       return nil
     }
     return ImageStartChecker(
@@ -60,11 +65,14 @@ extension Engine {
       // In these images, /var/run is a link to /run.
       let target = path.hasPrefix("/var/run/") ? String(path.dropFirst("/var".count)) : path
       let bytes = readFile(at: path, in: containerNumber) ?? readFile(at: target, in: containerNumber)
+      if bytes == nil, listDirectory(at: path, of: containerNumber)?.isEmpty == false { return "" }
       return bytes.map { String(decoding: $0, as: UTF8.self) }
     }
   }
 
-  private mutating func initializeDataFolder(of containerNumber: ContainerNumber, _ marker: Persona.File, at now: Instant) {
+  private mutating func initializeDataFolder(
+    of containerNumber: ContainerNumber, _ marker: Persona.File, at now: Instant
+  ) {
     var files = checkOutFiles(of: containerNumber, at: now)
     defer { checkInFiles(files, of: containerNumber, at: now) }
     do throws(FileError) {

@@ -29,6 +29,7 @@ extension Engine {
     into out: inout Outbox<EngineClientNotification>
   ) {
     cancelRestart(of: containerNumber, at: now)
-    _ = recordStartFailure(of: containerNumber, error: .networking(.system(message)), exitCode: 128, at: now, into: &out)
+    _ = recordStartFailure(
+      of: containerNumber, error: .networking(.system(message)), exitCode: 128, at: now, into: &out)
   }
 }

@@ -15,6 +15,7 @@ public struct ImageStartChecker {
   /// The image's version; nil if it was pulled by digest alone.
   private let version: ImageVersion?
   private let mountTargets: [String]
+  /// Returns the text of a file, an empty text for a folder that has files, and otherwise nil.
   private let readFile: (String) -> String?
   /// The variables, and the command's options of the form `--name=value`, that are not empty.
   private var settings: SortedMap<String, String> = [:]
@@ -74,6 +75,7 @@ public struct ImageStartChecker {
     case .hasDataOfOtherVersion: !major.isEmpty && Int(storedVersion ?? "") != nil && storedVersion != major
     case .isMounted(let path): mountTargets.contains(path)
     case .exists(let path): readFile(path) != nil
+    case .noneExists(let paths): paths.allSatisfy { readFile($0) == nil }
     case .since(let release): version?.isBefore(release) == false
     case .sincePatches(let releases): releases.allSatisfy { holds(.since($0)) || !holds(.since($0.dropLast())) }
     }

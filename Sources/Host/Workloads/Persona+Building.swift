@@ -31,7 +31,7 @@ extension Persona {
     if toolbox == .none { return persona }
     var builders = Binary("", program: nothing)
     builders.names = Persona.managers.filter { $0 != "apk" || isOnAlpine || runsAnything } + Persona.builders
-    builders.names += ImageTools.tools(ofImage: name)
+    if ImageTools.isLanguageImage(name) { builders.names += ImageTools.tools(ofImage: name) }
     persona.binaries.append(builders)
     return persona
   }

@@ -12,7 +12,9 @@ extension Persona {
   }
 
   /// Returns the program that simulates a command of the shell; nil if the engine must run or refuse the command.
-  func simulatedProgram(for command: ExternalCommand, files: FileTree, isMainProcess isMain: Bool) -> Shared<SimulatedProgram>? {
+  func simulatedProgram(for command: ExternalCommand, files: FileTree, isMainProcess isMain: Bool) -> Shared<
+    SimulatedProgram
+  >? {
     let arguments = command.arguments
     if let program = simulatedProgram(for: arguments) { return program }
     if isMain, launchesApplication(arguments) { return fallbackProgram }

@@ -4,7 +4,8 @@ import SimBase
 
 extension Persona.StandardToolSet {
   static let everywhere: Set<String> = [
-    "[", "arch", "awk", "base64", "basename", "cat", "chmod", "chown", "cp", "cut", "date", "dd", "df", "dirname", "du", "echo",
+    "[", "arch", "awk", "base64", "basename", "cat", "chmod", "chown", "cp", "cut", "date", "dd", "df", "dirname", "du",
+    "echo",
     "egrep", "env", "expr", "false", "fgrep", "find", "grep", "gzip", "head", "hostname", "id", "kill", "ln", "ls",
     "md5sum", "mkdir", "mktemp", "mount", "mv", "nl", "nohup", "nproc", "paste", "printenv", "printf", "pwd",
     "readlink",
@@ -58,6 +59,7 @@ extension Persona {
   /// The names of the image's tools and programs that the simulated shell does not implement, and so runs as external
   /// commands.
   var hostedTools: [String] {
-    StandardToolSet.hosted.filter { hasTool(named: $0) } + ownTools + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
+    StandardToolSet.hosted.filter { hasTool(named: $0) } + ownTools
+      + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
   }
 }

@@ -7,6 +7,7 @@ extension ImageStartRules {
   public static let byImage: SortedMap<String, ImageStartRules> = [
     "mariadb": mariadb, "mongo": mongo, "mysql": mysql, "postgres": postgres, "rabbitmq": rabbitmq,
     "pgvector/pgvector": basedOnPostgres, "postgis/postgis": basedOnPostgres, "timescale/timescaledb": basedOnPostgres,
+    "couchdb": couchdb, "mcr.microsoft.com/mssql/server": sqlServer,
   ]
 
   // MARK: PostgreSQL
@@ -19,7 +20,9 @@ extension ImageStartRules {
       marker: "PG_VERSION"),
     checks: [
       // The releases of February 2020 began to require a password.
-      postgresPassword(in: [.since([9, 4]), .sincePatches([[9, 4, 26], [9, 5, 21], [9, 6, 17], [10, 12], [11, 7], [12, 2]])]),
+      postgresPassword(in: [
+        .since([9, 4]), .sincePatches([[9, 4, 26], [9, 5, 21], [9, 6, 17], [10, 12], [11, 7], [12, 2]]),
+      ]),
       oldPostgresData(.exists("/var/lib/postgresql/PG_VERSION"), place: "/var/lib/postgresql"),
       oldPostgresData(.exists("/var/lib/postgresql/data/PG_VERSION"), place: "/var/lib/postgresql/data"),
       oldPostgresData(.isMounted("/var/lib/postgresql/data"), place: "/var/lib/postgresql/data (unused mount/volume)"),
@@ -40,7 +43,9 @@ extension ImageStartRules {
 
   private static func postgresPassword(in releases: [Condition]) -> Check {
     Check(
-      when: releases + [.isFirstStart, .noneSet(["POSTGRES_PASSWORD"]), .differs("POSTGRES_HOST_AUTH_METHOD", "trust")],
+      when: releases + [
+        .isFirstStart, .noneSet(["POSTGRES_PASSWORD"]), .differs("POSTGRES_HOST_AUTH_METHOD", "trust"),
+      ],
       summary: "a new database needs POSTGRES_PASSWORD",
       message: """
         Error: Database is uninitialized and superuser password is not specified.
@@ -142,6 +147,39 @@ extension ImageStartRules {
     ])
 
   // MARK: Other images
+
+  private static let couchdb = ImageStartRules(
+    programs: ["couchdb", "/opt/couchdb/bin/couchdb"],
+    checks: ["COUCHDB_USER", "COUCHDB_PASSWORD"].map { name in
+      Check(
+        when: [.since([3]), .noneSet([name]), .noneExists(["/opt/couchdb/etc"])], summary: "its admin needs \(name)",
+        message: """
+          *************************************************************
+          ERROR: CouchDB 3.0+ will no longer run in "Admin Party"
+                 mode. You *MUST* specify an admin user and
+                 password, either via your own .ini file mapped
+                 into the container at /opt/couchdb/etc/local.ini
+                 or inside /opt/couchdb/etc/local.d, or with
+                 "-e COUCHDB_USER=admin -e COUCHDB_PASSWORD=password"
+                 to set it via "docker run".
+          *************************************************************
+          """)
+    })
+
+  private static let sqlServer = ImageStartRules(
+    programs: [],
+    checks: [
+      Check(
+        when: [.noneSet(["ACCEPT_EULA"]), .noneExists(["/var/opt/mssql/mssql.conf"])], summary: "it needs ACCEPT_EULA",
+        message: """
+          The SQL Server End-User License Agreement (EULA) must be accepted before SQL
+          Server can start. The license terms for this product can be downloaded from
+          http://go.microsoft.com/fwlink/?LinkId=746388.
+
+          You can accept the EULA by specifying the --accept-eula command line option,
+          setting the ACCEPT_EULA environment variable, or using the mssql-conf tool.
+          """)
+    ])
 
   private static let mongoRootSettings: [String] = ["MONGO_INITDB_ROOT_USERNAME", "MONGO_INITDB_ROOT_PASSWORD"]
 

@@ -15,6 +15,7 @@ public struct ImageStartRules: Sendable {
     case hasDataOfOtherVersion
     case isMounted(String)
     case exists(String)
+    case noneExists([String])
     /// The image is this release or a later one.
     case since([Int])
     /// The image is none of the releases that precede these in their series: `[12, 2]` excludes 12.0 and 12.1.

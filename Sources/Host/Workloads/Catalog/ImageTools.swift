@@ -10,6 +10,8 @@ enum ImageTools {
     return list?.split(whereSeparator: \.isWhitespace).map(String.init) ?? []
   }
 
+  static func isLanguageImage(_ name: String) -> Bool { languages.contains(name) }
+
   /// Tools that run an application, unless their first argument is one of `finiteActions`.
   static let launchers: Set<String> = [
     "flask", "gunicorn", "nodemon", "npx", "pm2-runtime", "pnpm", "serve", "uvicorn", "yarn", "yarnpkg",
@@ -48,19 +50,19 @@ enum ImageTools {
     "httpd": "ab apachectl apxs htdigest htpasswd rotatelogs",
     "influxdb": "influx",
     "mariadb": """
-      gosu healthcheck.sh mariabackup mariadb mariadb-admin mariadb-backup mariadb-binlog mariadb-check mariadb-dump
-      mariadb-import mariadb-install-db mariadb-show mariadb-upgrade mysql mysql_upgrade mysqladmin mysqlcheck mysqldump
-      """,
+    gosu healthcheck.sh mariabackup mariadb mariadb-admin mariadb-backup mariadb-binlog mariadb-check mariadb-dump
+    mariadb-import mariadb-install-db mariadb-show mariadb-upgrade mysql mysql_upgrade mysqladmin mysqlcheck mysqldump
+    """,
     "mongo": """
-      bsondump gosu mongo mongodump mongoexport mongofiles mongoimport mongorestore mongos mongosh mongostat mongotop
-      """,
+    bsondump gosu mongo mongodump mongoexport mongofiles mongoimport mongorestore mongos mongosh mongostat mongotop
+    """,
     "mysql": "gosu my_print_defaults mysql mysql_config mysql_tzinfo_to_sql mysqladmin mysqldump mysqlpump mysqlsh",
     "neo4j": "cypher-shell neo4j-admin",
     "nginx": "envsubst nginx-debug",
     "postgres": """
-      clusterdb createdb createuser dropdb dropuser gosu initdb pg_basebackup pg_config pg_controldata pg_ctl pg_dump
-      pg_dumpall pg_isready pg_receivewal pg_resetwal pg_restore pg_rewind pg_upgrade pgbench psql reindexdb vacuumdb
-      """,
+    clusterdb createdb createuser dropdb dropuser gosu initdb pg_basebackup pg_config pg_controldata pg_ctl pg_dump
+    pg_dumpall pg_isready pg_receivewal pg_resetwal pg_restore pg_rewind pg_upgrade pgbench psql reindexdb vacuumdb
+    """,
     "rabbitmq": "erl rabbitmq-diagnostics rabbitmq-plugins rabbitmq-queues rabbitmq-upgrade rabbitmqctl",
     "redis": "redis-benchmark redis-check-aof redis-check-rdb redis-sentinel",
   ]

@@ -15,7 +15,9 @@ extension ContainerAPICall {
       let wanted = version < APIVersion("1.41") ? "" : platform
       try ImagePlatformParser.checkLocalImageHasPlatform(
         wanted, imageName: config.field("Image").string ?? "", on: node.engine)
-      return .answer(try .createContainer(named: name, body: config, namesPlatform: !wanted.isEmpty, for: version, on: &node, at: now))
+      return .answer(
+        try .createContainer(
+          named: name, body: config, namesPlatform: !wanted.isEmpty, for: version, on: &node, at: now))
     case .inspect(let name, let withSize):
       return .answer(try .inspectContainer(name, withSize: withSize, on: node.engine, at: now, for: version))
     case .logs(let name, let options): return .operation(ContainerLogsOperation(name, options, for: version))

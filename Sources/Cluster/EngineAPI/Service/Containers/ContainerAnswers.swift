@@ -10,7 +10,8 @@ import Workloads
 
 extension SimulatedAPIResponse {
   static func createContainer(
-    named name: String, body json: JSON, namesPlatform: Bool, for version: APIVersion, on node: inout SwarmNode, at now: Instant
+    named name: String, body json: JSON, namesPlatform: Bool, for version: APIVersion, on node: inout SwarmNode,
+    at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     let creation: ContainerCreateRequest
     do { creation = try ContainerCreateRequest(name: name, body: json, for: version) } catch { throw APIError(error) }

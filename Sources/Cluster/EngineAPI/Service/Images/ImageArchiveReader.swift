@@ -76,7 +76,8 @@ struct ImageArchiveReader {
     var image = Image(
       persona: persona.name, tag: persona.tag, config: config, layers: layers,
       history: ImageConfigCodec.decodeHistory(document), author: document["author"].string ?? "",
-      dockerVersion: document["docker_version"].string ?? "", created: ImageConfigCodec.parseDate(document["created"]), architecture: architecture)
+      dockerVersion: document["docker_version"].string ?? "", created: ImageConfigCodec.parseDate(document["created"]),
+      architecture: architecture)
     image.setConfigJSON(bytes)
     return (image, names)
   }

@@ -49,7 +49,7 @@ struct ImagePullOperation: PendingAPIOperation {
     let login = login
     reporter = PullProgressReporter(reference, previousImage: (try? node.engine.findImage(reference.familiar))?.id)
     pull = node.mutateEngineAndDeliverEvents(at: now) { [platform] engine, _ in
- engine.beginPull(reference, login: login, platform: platform, at: now)
+      engine.beginPull(reference, login: login, platform: platform, at: now)
     }
   }
 
@@ -69,8 +69,9 @@ struct ImagePullOperation: PendingAPIOperation {
     case .notice(.pulled(let id, let error)) where id == pull:
       pull = nil
       if let error {
- let message = node.engine.message(ofPullError: error, for: reporter.reference)
- return finishWithError(APIError(APIError(error).cause, message), &context) }
+        let message = node.engine.message(ofPullError: error, for: reporter.reference)
+        return finishWithError(APIError(APIError(error).cause, message), &context)
+      }
       guard let image = try? node.engine.findImage(reporter.reference.familiar) else {
         return finishWithError(APIError(.noSuchImage(reporter.reference.familiar)), &context)
       }

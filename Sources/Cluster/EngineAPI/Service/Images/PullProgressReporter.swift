@@ -87,7 +87,9 @@ private struct LayerProgressReporter: Sendable {
 
   /// Records a layer's new download state and returns the progress lines to print. Each phase that the layer has passed
   /// since the last call gets one line, and so does its current phase.
-  mutating func advanceAndReportProgress(to state: ActiveImagePull.LayerState, reportsChecksum: Bool) -> [ImageTransferProgressMessage] {
+  mutating func advanceAndReportProgress(to state: ActiveImagePull.LayerState, reportsChecksum: Bool)
+    -> [ImageTransferProgressMessage]
+  {
     let id = String(layer.digest.prefix(12))
     func makeProgressLine(status: String) -> ImageTransferProgressMessage {
       ImageTransferProgressMessage(status: status, layer: id)

@@ -265,7 +265,9 @@ struct ClassicBuildOperation: PendingAPIOperation {
     guard let reference, !wasPulled else { throw ClassicBuildError("No such image: \(name)") }
     pulled.append(name)
     let known = (try? node.engine.findImage(name))?.id
-    let pull = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in engine.beginPull(reference, platform: .nativeIfAvailable, at: now) }
+    let pull = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
+      engine.beginPull(reference, platform: .nativeIfAvailable, at: now)
+    }
     wait = .pull(pull, PullProgressReporter(reference, previousImage: known), step)
     return nil
   }
@@ -350,7 +352,8 @@ struct ClassicBuildOperation: PendingAPIOperation {
     let author = change.author
     let base = node.engine.imageWithLayerContentsLoaded(image ?? Image.scratch(at: now))
     var made = base.makeChildImage(
-      layer: layer, config: config, step: commandLine, author: author, dockerVersion: node.engine.dockerVersion.release.number,
+      layer: layer, config: config, step: commandLine, author: author,
+      dockerVersion: node.engine.dockerVersion.release.number,
       at: now)
     made.architecture = architecture
     let sealed = made.withComputedID()
