@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterControl
+import DockerCLI
 import EngineTypes
 import LabClient
 import LabStore
@@ -58,8 +59,7 @@ struct LabStatusCommand: ParsableCommand {
     var groups: SortedMap<String, [String]> = [:]
     for node in nodes {
       let cpus: Int64 = node["cpus"].int ?? 0
-      let mebibytes: Int64 = (node["memoryBytes"].int ?? 0) >> 20
-      let memory: String = mebibytes < 1_024 ? "\(mebibytes) MiB" : "\((Double(mebibytes) / 102.4).rounded() / 10) GiB"
+      let memory: String = formatBinarySize(Double(node["memoryBytes"].int ?? 0))
       let platform: String = "Docker \(node["engineVersion"].string ?? "?"), \(node["architecture"].string ?? "?")"
       groups["\(platform), \(cpus) \(cpus == 1 ? "CPU" : "CPUs"), \(memory)", default: []].append(
         node["name"].string ?? "")

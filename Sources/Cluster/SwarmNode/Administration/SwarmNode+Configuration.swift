@@ -9,7 +9,8 @@ extension SwarmNode {
   /// Reads `daemon.json` and the data root before `boot`. Returns false, and logs why, if the daemon cannot start.
   public mutating func tryLoadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) -> Bool {
     do throws(DaemonFlags.ConfigurationError) {
-      let configured = try flags.mergingConfigFile(from: engine.machineFiles)
+      let installed = try flags.withInstalledVersion(in: engine.machineFiles)
+      let configured = try installed.mergingConfigFile(from: engine.machineFiles)
       // A user who moves the data root intends to keep the state, so the edits are discarded.
       if configured.settings["data-root"] != nil { discardEditedSwarmFiles() }
       try loadEditedSwarmFiles(at: now)
@@ -27,8 +28,9 @@ extension SwarmNode {
   /// Reloads the daemon's configuration from `daemon.json`, as `dockerd` does on SIGHUP.
   public mutating func reloadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) {
     do throws(DaemonFlags.ConfigurationError) {
+      let installed = try flags.withInstalledVersion(in: engine.machineFiles)
       // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
-      let fresh = try flags.mergingConfigFile(from: engine.machineFiles)
+      let fresh = try installed.mergingConfigFile(from: engine.machineFiles)
       handleHostEvent(.reloaded(engine.config.daemon.withReloadableSettings(from: fresh)), at: now)
     } catch {
       journal.appendEntry(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now)

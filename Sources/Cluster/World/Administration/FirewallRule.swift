@@ -10,7 +10,7 @@ public enum FirewallTool: String, Sendable, CaseIterable {
   var permanentPath: String { self == .ufw ? "/etc/ufw/user.rules" : "/etc/firewalld/rules" }
 }
 
-/// A ufw or firewalld rule. It is stored in the node's files as one line: action, target and source.
+/// A ufw or firewalld rule. It is stored in the node's files as one line: action, target, source and comment.
 struct FirewallRule: Equatable {
   /// `allow`, `deny` or `reject`.
   var action: String
@@ -19,6 +19,10 @@ struct FirewallRule: Equatable {
   var target: String
   /// An address, a subnet or `any`.
   var source: String = "any"
+  var comment: String = ""
+
+  /// Rules that differ only in their comments are the same rule.
+  static func == (a: FirewallRule, b: FirewallRule) -> Bool { a.action == b.action && a.target == b.target && a.source == b.source }
 
   private static let services: SortedMap<String, String> = [
     "any": "1:65535", "dhcpv6-client": "546/udp", "docker-registry": "5000/tcp",
@@ -61,7 +65,8 @@ extension FileTree {
   func firewallRules(at path: String) -> [FirewallRule]? {
     readText(path)?.split(whereSeparator: \.isNewline).compactMap { line in
       let fields = line.split(separator: " ").map(String.init)
-      return fields.count == 3 ? FirewallRule(action: fields[0], target: fields[1], source: fields[2]) : nil
+      if fields.count < 3 || line.hasPrefix("#") { return nil }
+      return FirewallRule(action: fields[0], target: fields[1], source: fields[2], comment: fields[3...].joined(separator: " "))
     }
   }
 }

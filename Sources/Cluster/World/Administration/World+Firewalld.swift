@@ -22,10 +22,13 @@ extension World {
     for word in command.arguments {
       if word.hasPrefix("--") || options.isEmpty {
         options.append((String(word.prefix { $0 != "=" }), String(word.drop { $0 != "=" }.dropFirst())))
-      } else {
+      } else if options[options.count - 1].value.isEmpty {
         options[options.count - 1].value = word
+      } else {
+        throw command.makeError("firewall-cmd: error: unrecognized arguments: \(word)", exitCode: 2)
       }
     }
+    try Self.checkFirewalldOptions(options, command: command)
     let isPermanent = options.contains { $0.name == "--permanent" }
     let zone = options.last { $0.name == "--zone" }?.value ?? "public"
     let actions = options.filter { !["--permanent", "--zone"].contains($0.name) }
@@ -41,7 +44,8 @@ extension World {
       case "--runtime-to-permanent": saveFirewallRules(rules, at: tool.permanentPath, on: host)
       case "--get-default-zone": return NodeAdminCommandResult(output: "public\n")
       case "--list-ports", "--list-services", "--list-sources", "--list-all":
-        return NodeAdminCommandResult(output: Self.formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: rules))
+        let own: [FirewallRule] = rules.filter { ($0.source == "any") == (zone == "public") }
+        return NodeAdminCommandResult(output: Self.formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: own, zone: zone))
       default:
         let rule = try Self.parseFirewalldRule(option: name, value: value, zone: zone, command: command)
         let isThere = rules.contains(rule)
@@ -66,6 +70,22 @@ extension World {
     return reply
   }
 
+  /// Refuses the values, zones and combinations of options that would have no effect.
+  private static func checkFirewalldOptions(_ options: [(name: String, value: String)], command: NodeAdminCommand) throws(NodeAdminCommandError) {
+    let actionCount: Int = options.count { !["--permanent", "--zone"].contains($0.name) }
+    for (name, value) in options where !name.hasPrefix("--add-") && !name.hasPrefix("--remove-") {
+      if name == "--zone" {
+        if ["public", "trusted"].contains(value) { continue }
+        throw command.unsupportedError("the zone \(value)", use: "there are `public` and `trusted`")
+      }
+      if !value.isEmpty, !name.hasPrefix("--query-") { throw command.unsupportedError("\(name) \(value)", use: "leave it out") }
+      let readsZone: Bool = name.hasPrefix("--query-") || name.hasPrefix("--list-")
+      if name != "--permanent", (readsZone ? actionCount : options.count) > 1 {
+        throw command.unsupportedError("\(name) with these other options", use: "run it as a command of its own")
+      }
+    }
+  }
+
   private static func parseFirewalldRule(option: String, value: String, zone: String, command: NodeAdminCommand)
     throws(NodeAdminCommandError) -> FirewallRule
   {
@@ -81,7 +101,13 @@ extension World {
     let rule =
       fields[1] == "source"
       ? FirewallRule(action: "allow", target: "any", source: value) : FirewallRule(action: "allow", target: value)
-    let isRightKind = fields[1] == "source" || (fields[1] == "port" ? value.contains("/") : rule.isService)
+    let isRightKind: Bool =
+      switch fields[1] {
+      case "port": value.contains("/")
+      case "protocol": value == "esp"
+      case "service": rule.isService
+      default: true
+      }
     if rule.filterRules == nil || !isRightKind || value.contains(" ") {
       throw command.makeError(
         "Error: INVALID_\(fields[1] == "source" ? "ADDR" : fields[1].uppercased()): \(value)", exitCode: 102)
@@ -89,14 +115,14 @@ extension World {
     return rule
   }
 
-  private static func formatFirewalldRules(ofKind kind: String, in rules: [FirewallRule]) -> String {
+  private static func formatFirewalldRules(ofKind kind: String, in rules: [FirewallRule], zone: String) -> String {
     let lists = [
       ("sources", rules.filter { $0.source != "any" }.map(\.source)),
       ("services", rules.filter(\.isService).map(\.target).sorted()),
       ("ports", rules.filter { !$0.isService && $0.target != "any" }.map(\.target)),
     ]
     if let one = lists.first(where: { $0.0 == kind }) { return one.1.joined(separator: " ") + "\n" }
-    return "public (active)\n  interfaces: eth0\n"
+    return (zone == "public" ? "public (active)\n  interfaces: eth0\n" : "trusted\n  target: ACCEPT\n")
       + lists.map { "  \($0.0): \($0.1.joined(separator: " "))\n" }.joined()
   }
 }

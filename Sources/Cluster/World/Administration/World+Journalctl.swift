@@ -63,67 +63,90 @@ private struct JournalctlOptions {
   var since: Instant = .zero
   var follows: Bool = false
   var isReversed: Bool = false
-  var wantsErrors: Bool = false
+  /// The least urgent priority that is shown, as an index into `priorities`.
+  var priority: Int = 7
   var isBare: Bool = false
+  var isQuiet: Bool = false
 
-  init(_ command: NodeAdminCommand, at now: Instant) throws(NodeAdminCommandError) {
-    var arguments = command.arguments.flatMap(Self.splitOptions)[...]
-    while let option = arguments.popFirst() {
-      switch option {
-      case "-u", "--unit":
-        if ["docker", "docker.service"].contains(arguments.popFirst()) { continue }
-        throw command.unsupportedError("this unit's log", use: "use `-u docker`")
-      case "-n", "--lines":
-        count = arguments.first.flatMap { UInt16($0) } == nil ? 10 : Int(arguments.removeFirst()) ?? 10
-      case "-S", "--since":
-        guard let instant = Self.parseSinceTime(arguments.popFirst() ?? "", at: now) else {
-          throw command.unsupportedError("this time", use: "write it as '10 minutes ago'")
-        }
-        since = instant
-      case "-p", "--priority": wantsErrors = !["info", "debug", "6", "7"].contains(arguments.popFirst())
-      case "-o" where arguments.first == "cat": isBare = arguments.popFirst() != nil
-      case "-f", "--follow": follows = true
-      case "-r", "--reverse": isReversed = true
-      case "-x", "-e", "-l", "-a", "-q", "-b", "--no-pager", "--full", "--utc": break
-      default: throw command.unsupportedError("'\(option)'", use: "there are -u, -n, -f, -r, -p and --since")
-      }
+  private static let priorities: [String] = ["emerg", "alert", "crit", "err", "warning", "notice", "info", "debug"]
+  private static let syntax: ToolSyntax = ToolSyntax(
+    """
+    u|unit= n|lines? S|since= p|priority= o|output= f|follow r|reverse b|boot q|quiet e|pager-end x|catalog l|full a|all
+    no-pager utc
+    """, notModelled: "U until g grep k dmesg t identifier")
+
+  init(_ command: NodeAdminCommand, bootedAt boot: Instant, at now: Instant) throws(NodeAdminCommandError) {
+    let options: ParsedToolArguments = try command.parse(Self.syntax)
+    var operands: ArraySlice<String> = options.operands[...]
+    if !options.allValues(of: "u").allSatisfy(["docker", "docker.service"].contains) {
+      throw command.unsupportedError("this unit's log", use: "use `-u docker`")
     }
+    follows = options.hasOption("f")
+    isReversed = options.hasOption("r")
+    isQuiet = options.hasOption("q")
+    if follows, isReversed { throw command.makeError("Please specify either --reverse or --follow, not both.") }
+    if options.hasOption("e") { count = 1_000 }
+    if follows, !options.hasOption("S") { count = 10 }
+    if let attached = options["n"] {
+      let text: String = attached.isEmpty ? operands.popFirst() ?? "10" : attached
+      guard text == "all" || text.first?.isNumber == true && Int(text) != nil else { throw command.makeError("Failed to parse --lines='\(text)'") }
+      count = Int(text) ?? .max
+    }
+    if let match = operands.first { throw command.unsupportedError("the match '\(match)'", use: "use `-u docker`, and grep") }
+    if let text = options["S"] {
+      guard let instant = Self.parseSinceTime(text, at: now) else {
+        throw command.unsupportedError("this time", use: "write it as '10 minutes ago'")
+      }
+      since = instant
+    }
+    if options.hasOption("b") { since = max(since, boot) }
+    if let text = options["p"] {
+      guard let level = Self.priorities.firstIndex(of: text) ?? Int(text), Self.priorities.indices.contains(level) else {
+        throw command.unsupportedError("the priority '\(text)'", use: "name one level, as in `-p err`")
+      }
+      priority = level
+    }
+    if let format = options["o"], !["cat", "short"].contains(format) {
+      throw command.unsupportedError("the output format '\(format)'", use: "there are short and cat")
+    }
+    isBare = options["o"] == "cat"
   }
 
-  /// Splits `-xeu` into three options, and `-n5` or `--lines=5` into an option and its value.
-  private static func splitOptions(_ argument: String) -> [String] {
-    if argument.hasPrefix("--") { return argument.split(separator: "=", maxSplits: 1).map(String.init) }
-    guard argument.first == "-", argument.dropFirst().first?.isLetter == true else { return [argument] }
-    let flags = argument.dropFirst().prefix { !"unSpo".contains($0) }
-    let rest = argument.dropFirst(flags.count + 1)
-    return (flags + rest.prefix(1)).map { "-\($0)" } + (rest.count > 1 ? [String(rest.dropFirst())] : [])
-  }
+  func shows(_ line: SystemdJournalLine) -> Bool { Self.priorities[...priority].contains(line.isError ? "err" : "info") }
 
   /// Parses a `--since` value such as `today`, `10 minutes ago` or `-1h`.
   private static func parseSinceTime(_ text: String, at now: Instant) -> Instant? {
     if text == "today" { return now - .seconds((now - Instant.zero).seconds % 86_400) }
     guard text.first == "-" || text.hasSuffix("ago") else { return nil }
-    let digits = text.drop { $0 == "-" }.prefix(while: \.isNumber)
-    let letter = text.drop { !$0.isLetter }.prefix(1)
-    let units: SortedMap<String, Int64> = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
-    guard let number = UInt16(digits), let unit = units[String(letter)] else { return nil }
-    return now - .seconds(Int64(number) * unit)
+    let amount: Substring = text.first == "-" ? text.dropFirst() : text.dropLast(3)
+    let digits: Substring = amount.prefix(while: \.isNumber)
+    guard let number = UInt16(digits).map({ Int64($0) }) else { return nil }
+    switch amount.dropFirst(digits.count).trimmed() {
+    case "s", "sec", "second", "seconds": return now - .seconds(number)
+    case "m", "min", "minute", "minutes": return now - .seconds(number * 60)
+    case "h", "hr", "hour", "hours": return now - .seconds(number * 3_600)
+    case "d", "day", "days": return now - .seconds(number * 86_400)
+    default: return nil
+    }
   }
 }
 
 extension World {
   func runJournalctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
-    let query = try JournalctlOptions(command, at: now)
+    // The machine's container is started a moment after the machine, so the boot is dated from its last exit.
+    let container = fleet.container(of: command.host).flatMap { self[laptop].engine.container($0) }
+    let boot: Instant = container?.state.finishedAt.map { $0 + .nanoseconds(1) } ?? .zero
+    let query = try JournalctlOptions(command, bootedAt: boot, at: now)
     let entries = self[command.host].journal.entries
     let seen = command.progress
     command.progress = entries.last?.number ?? 0
     var lines = entries.filter { $0.number > seen ?? 0 && $0.instant >= query.since }.flatMap(\.lines)
-      .filter { $0.isError || !query.wantsErrors }
-    if seen == nil { lines = lines.suffix(query.follows && query.count == .max ? 10 : query.count) }
+      .filter(query.shows)
+    if seen == nil { lines = lines.suffix(query.count) }
     if query.isReversed { lines.reverse() }
     let text = lines.map { query.isBare ? $0.message + "\n" : $0.formatted(hostname: self[command.host].hostname) }
       .joined()
     if query.follows { return NodeAdminCommandResult(output: text, code: nil) }
-    return NodeAdminCommandResult(output: text.isEmpty ? "-- No entries --\n" : text)
+    return NodeAdminCommandResult(output: text.isEmpty && !query.isQuiet ? "-- No entries --\n" : text)
   }
 }

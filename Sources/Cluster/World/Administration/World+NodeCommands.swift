@@ -23,6 +23,11 @@ struct NodeAdminCommand: Sendable {
     NodeAdminCommandError(message: text, code: code)
   }
 
+  /// Parses the arguments, and refuses those that the syntax does not list.
+  func parse(_ syntax: ToolSyntax) throws(NodeAdminCommandError) -> ParsedToolArguments {
+    do { return try syntax.parse(arguments) } catch { throw makeError("\(name): \(syntax.explain(error))") }
+  }
+
   func unsupportedError(_ what: String, use remedy: String) -> NodeAdminCommandError {
     makeError("\(name): \(what) is not modelled; \(remedy)")
   }
@@ -60,25 +65,28 @@ extension World {
     switch command.name {
     case "systemctl", "service": return try runSystemctl(&command)
     case "journalctl": return try runJournalctl(&command)
+    case "apt", "apt-cache", "apt-get", "apt-mark", "dpkg": return try runPackageCommand(&command)
+    case "apk": throw command.unsupportedError("an upgrade", use: "a node's Docker is the package docker-ce of `apt-get`")
     case "ufw": return try runUFW(command)
     case "firewall-cmd": return try runFirewallCmd(command)
     case "netstat", "ss":
       return NetstatRow.list(listeningSockets(of: command.host), toolName: command.name, arguments: command.arguments)
     case "exportfs": return try runExportfs(command)
-    case "ip", "ifconfig": applyFault(command.arguments.last == "up" ? .heal(command.host) : .cut(command.host))
+    case "ip", "ifconfig": applyFault(command.arguments.contains("up") ? .heal(command.host) : .cut(command.host))
     default: try runShutdownCommand(command)
     }
     return NodeAdminCommandResult()
   }
 
   private mutating func runShutdownCommand(_ command: NodeAdminCommand) throws(NodeAdminCommandError) {
-    let arguments = command.arguments
-    let isLater = command.name == "shutdown" && !arguments.contains { ["now", "0", "+0"].contains($0) }
-    if isLater || !arguments.allSatisfy(["now", "0", "+0", "-r", "-h", "-P", "-p", "--reboot", "--poweroff"].contains) {
+    let isShutdown: Bool = command.name == "shutdown"
+    let options = try command.parse(ToolSyntax(isShutdown ? "reboot|r poweroff|P|h halt|H" : "reboot poweroff|p halt", maxOperands: 1))
+    let time: String = options.operands.first ?? (isShutdown ? "+1" : "now")
+    if !["now", "0", "+0"].contains(time) {
       throw command.unsupportedError("this form", use: "use `reboot` or `shutdown -h now`")
     }
     shutDownMachine(
-      command.host, thenReboot: command.name == "reboot" || arguments.contains("-r") || arguments.contains("--reboot"))
+      command.host, thenReboot: (options.parsedOptions.last?.name ?? command.name) == "reboot")
   }
 
   mutating func shutDownMachine(_ host: HostID, thenReboot rebooting: Bool) {

@@ -30,6 +30,18 @@ extension World {
     }
     let arguments = command.name == "service" ? Array(plain.reversed()) : plain
     let verb = arguments.first ?? ""
+    if command.name == "service", command.arguments.count != 2 {
+      throw command.unsupportedError("this form", use: "name a unit and a verb, as in `service docker status`")
+    }
+    if options.contains("--now"), !["enable", "disable"].contains(verb) {
+      throw command.makeError("systemctl: --now can only be used with enable and disable.")
+    }
+    if ["reboot", "poweroff", "halt", "daemon-reload"].contains(verb), arguments.count > 1 {
+      throw command.makeError("Too many arguments.")
+    }
+    if verb == "edit" {
+      throw command.unsupportedError("`edit`", use: "write /etc/systemd/system/docker.service.d/override.conf with `cat`")
+    }
     if ["reboot", "poweroff", "halt"].contains(verb) {
       shutDownMachine(command.host, thenReboot: verb == "reboot")
       return NodeAdminCommandResult()
@@ -41,17 +53,18 @@ extension World {
       throw command.unsupportedError("this form", use: "name a unit, as in `systemctl status docker`")
     }
     var reply = NodeAdminCommandResult()
-    for name in arguments.dropFirst() where name != "docker.socket" || arguments.count == 2 {
+    for name in arguments.dropFirst() {
       guard let unit = SystemdUnit(name) else {
         throw command.makeError(
           "Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", exitCode: 5)
       }
       let one = try runSystemctlVerb(verb, on: unit, alsoStartsOrStops: options.contains("--now"), command: &command)
       if one.code == nil { return one }
-      reply.output = reply.output + one.output
+      reply.output += one.output
+      reply.error += one.error
       reply.code = one.code == 0 ? reply.code : one.code
     }
-    if options.contains("-q") || options.contains("--quiet") { reply.output = "" }
+    if verb != "status", options.contains("-q") || options.contains("--quiet") { reply.output = "" }
     return reply
   }
 
@@ -84,6 +97,9 @@ extension World {
     case ("start", .docker), ("stop", .docker), ("restart", .docker):
       return try startStopOrRestartDocker(verb: verb, command: &command)
     case ("enable", .docker) where isNow: return try startStopOrRestartDocker(verb: "start", command: &command)
+    case ("start", .firewall(.ufw)), ("enable", .firewall(.ufw)):
+      if faults.contains(.firewall(host, .ufw)) { break }
+      return NodeAdminCommandResult(error: "swarmlab: the firewall stays inactive until `ufw enable`\n")
     case ("enable", _), ("start", _), ("restart", .nfs), ("reload", .nfs): break
     default:
       throw command.unsupportedError(
@@ -93,7 +109,7 @@ extension World {
   }
 
   /// Starts, stops or restarts the node's engine. A stop waits until the engine is down.
-  private mutating func startStopOrRestartDocker(verb: String, command: inout NodeAdminCommand)
+  mutating func startStopOrRestartDocker(verb: String, command: inout NodeAdminCommand)
     throws(NodeAdminCommandError)
     -> NodeAdminCommandResult
   {

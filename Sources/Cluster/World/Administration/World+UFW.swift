@@ -6,7 +6,8 @@ import SimKernel
 extension World {
   mutating func runUFW(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
     let host = command.host
-    let arguments = command.arguments.filter { $0 != "--force" }
+    let arguments: [String] = try command.parse(ToolSyntax("force|f", notModelled: "dry-run")).operands
+    if !Self.usesAllWords(ofUFWCommand: arguments) { throw command.makeError("ERROR: Invalid syntax") }
     let isOn = faults.contains(.firewall(host, .ufw))
     var rules = readFirewallRules(at: FirewallTool.ufw.activePath, on: host)
     let before = rules
@@ -40,6 +41,17 @@ extension World {
     return NodeAdminCommandResult(output: output + "\n")
   }
 
+  /// Returns false if a command that takes no rule has words left over.
+  private static func usesAllWords(ofUFWCommand words: [String]) -> Bool {
+    switch words.first {
+    case "enable", "disable", "reset", "reload": words.count == 1
+    case "status": words.count == 1 || words.count == 2 && ["verbose", "numbered"].contains(words[1])
+    case "default": words.count < 3 || words.count == 3 && ["incoming", "outgoing", "routed"].contains(words[2])
+    case "delete": words.count < 3 || Int(words[1]) == nil
+    default: true
+    }
+  }
+
   private static func editUFWRules(_ all: inout [FirewallRule], arguments: [String], command: NodeAdminCommand)
     throws(NodeAdminCommandError) -> String
   {
@@ -64,7 +76,7 @@ extension World {
       all.remove(at: index)
       return "Rule deleted"
     }
-    if all.contains(rule) { return "Skipping adding existing rule" }
+    if all.contains(where: { $0 == rule && $0.comment == rule.comment }) { return "Skipping adding existing rule" }
     guard let index = all.firstIndex(where: { ($0.target, $0.source) == (rule.target, rule.source) }) else {
       all.insert(rule, at: isPrefixed ? 0 : all.count)
       return "Rule added"
@@ -80,11 +92,17 @@ extension World {
   {
     let refusal = command.unsupportedError(
       "this form", use: "write `ufw allow|deny|reject [from ADDRESS to any port] PORT`")
-    var arguments = arguments.prefix { $0 != "comment" }
+    var arguments = arguments
+    var comment: String = ""
+    if arguments.dropLast().last == "comment" {
+      comment = arguments.removeLast().split(whereSeparator: \.isWhitespace).joined(separator: " ")
+      arguments.removeLast()
+    }
+    for keyword in ["from", "to", "proto", "port", "app"] where arguments.count(where: { $0 == keyword }) > 1 { throw refusal }
     guard let action = arguments.popFirst(), ["allow", "deny", "reject"].contains(action), !arguments.isEmpty else {
       throw refusal
     }
-    var rule = FirewallRule(action: action, target: "any")
+    var rule = FirewallRule(action: action, target: "any", comment: comment)
     var transport = ""
     var hasTarget = false
     while let word = arguments.popFirst() {
@@ -93,16 +111,16 @@ extension World {
       case "on" where arguments.first == "eth0": arguments.removeFirst()
       case "to" where arguments.first == "any": hasTarget = arguments.popFirst() != nil
       case "from": rule.source = arguments.popFirst() ?? ""
-      case "proto": transport = arguments.popFirst() ?? ""
+      case "proto": transport = arguments.popFirst() ?? "-"
       case "port" where hasTarget, "app" where hasTarget: rule.target = arguments.popFirst() ?? "-"
       default:
-        if !arguments.isEmpty { throw refusal }
+        if !arguments.isEmpty || rule.target != "any" { throw refusal }
         rule.target = word
       }
     }
     if !transport.isEmpty {
       let ports = rule.target == "any" ? "1:65535" : rule.target
-      rule.target = transport == "esp" ? transport : ports + "/" + transport
+      rule.target = transport == "esp" && rule.target == "any" ? transport : ports + "/" + transport
     }
     if rule.filterRules == nil || rule.target.isEmpty || rule.target.contains(" ") {
       throw command.makeError("ERROR: Bad port or address")
@@ -115,7 +133,7 @@ extension World {
     let head = "Status: active\n" + (style == "verbose" ? "Default: \(policy) (incoming), allow (outgoing)\n" : "")
     func displayName(of address: String) -> String { address == "any" ? "Anywhere" : address }
     let rows = rules.filter { $0.target != "default" }.map {
-      [displayName(of: $0.target), $0.action.uppercased(), displayName(of: $0.source)]
+      [displayName(of: $0.target), $0.action.uppercased(), displayName(of: $0.source) + ($0.comment.isEmpty ? "" : "  # " + $0.comment)]
     }
     let lines = ([["To", "Action", "From"], ["--", "------", "----"]] + rows).enumerated().map { index, row in
       let number =

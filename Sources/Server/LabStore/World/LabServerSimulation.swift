@@ -156,7 +156,7 @@ package class LabServerSimulation {
   package func writeMachineFields(ofNode node: Int, to writer: inout JSONWriter) {
     guard node < world.plan.nodes.count else { return }
     let host = HostID(node)
-    writer.field("engineVersion", world[host].engine.dockerVersion.release.number)
+    writer.field("engineVersion", world.dockerVersion(of: host).release.number)
     writer.field("architecture", world[host].engine.architecture.rawValue)
     writer.field("cpus", world[host].engine.config.cpus)
     writer.field("memoryBytes", Int(world[host].engine.config.memory))
