@@ -25,6 +25,7 @@ services:
         order: ${ORDER:-stop-first}
   db:
     image: postgres:16
+    environment: {POSTGRES_PASSWORD: example}
     volumes: ["data:/var/lib/postgresql/data"]
     deploy:
       placement:

@@ -29,6 +29,9 @@ struct ComposeDockerInDockerNodes {
       let name = service.value["container_name"].string ?? service.key
       var arguments: [String] = service.value["command"].array?.compactMap(\.string) ?? []
       arguments += DaemonFlags.arguments(ofDindImage: service.value["image"].string ?? "")
+      if let minimum = service.value["environment"][DaemonFlags.minimumAPIVariable].string {
+        arguments.append(DaemonFlags.argument(forMinimumAPIVersion: minimum))
+      }
       return (name, try Self.parseDaemonFlags(arguments, ofService: name))
     }
   }

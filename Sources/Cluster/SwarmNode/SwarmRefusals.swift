@@ -80,10 +80,6 @@ extension APIError {
   /// The error for a malformed join token.
   public static let malformedJoinToken = APIError(.system, "invalid join token")
 
-  /// The error for `init` or `join` on a daemon with `--live-restore`.
-  public static let liveRestoreIncompatible = APIError(
-    .system, "--live-restore daemon configuration is incompatible with swarm mode")
-
   /// The error for leaving a locked swarm without force.
   public static let leaveLocked = APIError(
     .unavailable,

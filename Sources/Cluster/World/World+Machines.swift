@@ -179,7 +179,7 @@ extension World {
       name: known.name, ip: (endpoint?.address ?? address(of: laptop)).description)
     node.subnet = endpoint.flatMap { self[laptop].engine.network($0.network)?.subnet }
     if known.hostname != known.name { node.hostname = known.hostname }
-    node.daemon = self[laptop].engine.machineFlags(of: container) ?? plan.machineDefaults
+    node.daemon = self[laptop].engine.machineFlags(of: container)?.flags ?? plan.machineDefaults
     let host = addMachine(node)
     fleet.machines[container] = host
     refreshNodeFiles(of: host, shownIn: container)

@@ -15,6 +15,11 @@ extension World {
         UnsimulatedFeature(
           server, "no server answers there; one outside the lab needs `up --outside-server HOST[:PORT]`"))
     }
+    for (container, host) in fleet.machines where host.index > laptop.index {
+      guard let error = self[laptop].engine.machineFlags(of: container)?.error else { continue }
+      gaps.append(
+        UnsimulatedFeature(self[host].hostname, "it runs without its flags, where a real dockerd exits: \(error)"))
+    }
     for mount in shareMounts where !canReachServer(of: mount) {
       gaps.append(
         UnsimulatedFeature("volume " + mount.volume, "its server is away; real programs would hang, and these go on"))

@@ -6,17 +6,25 @@ extension Engine {
   /// Returns the flags of the machine that a container represents; nil if it is no node.
   ///
   /// The machine is like the laptop, except where its image's tag or its command says otherwise.
-  public func machineFlags(of id: ContainerID) -> DaemonFlags? {
-    guard let own = nodeDaemonFlags(of: id), let image = container(id)?.config.value.image else { return nil }
-    let arguments: [String] = config.daemon.arguments + DaemonFlags.arguments(ofDindImage: image) + own
-    return try? DaemonFlags(arguments: arguments.withoutOverriddenMachineFlags, isLenient: true)
+  /// Invalid settings of the container are left out, and `error` says why.
+  public func machineFlags(of id: ContainerID) -> (flags: DaemonFlags, error: DaemonFlags.ConfigurationError?)? {
+    guard var own = nodeDaemonFlags(of: id), let settings = container(id)?.config.value else { return nil }
+    let variable: String = DaemonFlags.minimumAPIVariable + "="
+    if let entry = settings.env.last(where: { $0.hasPrefix(variable) }) {
+      own.append(DaemonFlags.argument(forMinimumAPIVersion: String(entry.dropFirst(variable.count))))
+    }
+    let base: [String] = config.daemon.arguments + DaemonFlags.arguments(ofDindImage: settings.image)
+    do { return (try DaemonFlags(arguments: (base + own).withoutOverriddenMachineFlags, isLenient: true), nil) } catch {
+      return ((try? DaemonFlags(arguments: base.withoutOverriddenMachineFlags)) ?? config.daemon, error)
+    }
   }
 
   /// Returns the machine that a container's programs see. A node's container sees its node, not the laptop.
   func hardware(seenFrom containerNumber: ContainerNumber) -> (
     cpus: Int, memory: UInt64, architecture: MachineArchitecture
   ) {
-    guard config.hostsMachines, let flags = machineFlags(of: disk.containers[existing: containerNumber].id) else {
+    guard config.hostsMachines, let flags = machineFlags(of: disk.containers[existing: containerNumber].id)?.flags
+    else {
       return (config.cpus, config.memory, architecture)
     }
     return (flags.cpus ?? config.cpus, flags.memoryBytes ?? config.memory, flags.architecture)
@@ -24,6 +32,11 @@ extension Engine {
 }
 
 extension DaemonFlags {
+  /// The variable with which a node's container lowers the oldest API version.
+  public static let minimumAPIVariable: String = "DOCKER_MIN_API_VERSION"
+
+  public static func argument(forMinimumAPIVersion text: String) -> String { "--lab-min-api-version=\(text)" }
+
   /// Returns the flag for the version in a tag such as `docker:29-dind`, and none for `docker:dind`.
   public static func arguments(ofDindImage image: String) -> [String] {
     guard let reference = try? ImageReference(image), reference.path.split(separator: "/").last == "docker" else {

@@ -38,10 +38,16 @@ extension NodeAdminCommands {
     ("scp rsync", "copy files on the laptop, with `docker cp NODE:PATH .` and `docker cp FILE NODE:PATH`"),
     ("git svn", "a lab cannot reach a repository; paste each file that you need after `cat >FILE <<'EOF'`"),
     ("man info", "there are no manual pages; try `docker COMMAND --help`"),
-    ("openssl", "`head -c 20 /dev/urandom | base64` makes a secret for the lab only: its bytes are predictable, so never use it "
- + "on a real system. `docker swarm ca` shows the swarm's CA"),
+    (
+      "openssl",
+      "`head -c 20 /dev/urandom | base64` makes a secret for the lab only: its bytes are predictable, so never use it "
+        + "on a real system. `docker swarm ca` shows the swarm's CA"
+    ),
     ("python python3 perl ruby yq", "use `jq` for JSON, and `awk` or `sed` for other text"),
-    ("yum dnf pacman zypper snap", "use `apt-get install` or `apk add`; Docker, ufw and firewalld are installed, and `apt list` shows Docker's upgrades"),
+    (
+      "yum dnf pacman zypper snap",
+      "use `apt-get install` or `apk add`; Docker, ufw and firewalld are installed, and `apt list` shows Docker's upgrades"
+    ),
     ("nano vim emacs", "write files with `cat >FILE <<EOF` or `sed -i`"),
     ("timedatectl ntpdate chronyc hwclock", "use `swarmlab chaos skew NODE 2h`"),
     ("netplan nmcli dhclient", "change a node's address on the laptop, with `docker network connect --ip`"),

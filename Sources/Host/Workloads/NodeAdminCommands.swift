@@ -5,7 +5,8 @@ public enum NodeAdminCommands {
   /// The names of the administration commands that affect more than the node they run on. The simulation of the whole
   /// cluster (`World`) runs them.
   static let names: [String] = [
-    "apt-cache", "apt-mark", "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service", "shutdown", "systemctl", "ufw",
+    "apt-cache", "apt-mark", "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service",
+    "shutdown", "systemctl", "ufw",
   ]
 
   /// Parses a node administration command into the normalized form that the cluster simulation (`World`) runs. Returns
@@ -20,18 +21,24 @@ public enum NodeAdminCommands {
       case "apt", "apt-get", "dpkg", "netstat", "ss": true
       case "apk": upgradesWithApk(rest)
       case "ifconfig": switchesLink(Array(rest))
-      case "ip": ["link", "l"].contains(rest.first) && rest.dropFirst().first == "set" && switchesLink(rest.dropFirst(2).filter { $0 != "dev" })
+      case "ip":
+        ["link", "l"].contains(rest.first) && rest.dropFirst().first == "set"
+          && switchesLink(rest.dropFirst(2).filter { $0 != "dev" })
       default: names.contains(name)
       }
     return isForWorld ? [name] + rest : nil
   }
 
-  private static func switchesLink(_ words: [String]) -> Bool { [["eth0", "up"], ["down", "eth0"]].contains(words.sorted()) }
+  private static func switchesLink(_ words: [String]) -> Bool {
+    [["eth0", "up"], ["down", "eth0"]].contains(words.sorted())
+  }
 
   /// Returns whether the arguments of `apk` would change Docker's version. Other uses work as in a container.
   private static func upgradesWithApk(_ arguments: ArraySlice<String>) -> Bool {
     let packages: [String] = arguments.filter { $0.hasPrefix("docker") }
-    if arguments.contains("upgrade") || packages.contains(where: { $0.contains(where: "=<>~".contains) }) { return true }
+    if arguments.contains("upgrade") || packages.contains(where: { $0.contains(where: "=<>~".contains) }) {
+      return true
+    }
     return !packages.isEmpty && arguments.contains(where: ["-u", "--upgrade"].contains)
   }
 }

@@ -57,11 +57,12 @@ final class SimulatedDockerdNode {
     self.standIns = standIns
     root = try DockerdDataRoot(settings.dataRoot)
     plugins = LegacyPluginClient(in: settings["plugin-folder"], on: loop)
-    if settings.isFlagEnabled("live-restore") && root.disk.isInSwarm {
-      throw .refused("failed to start cluster component: \(APIError.liveRestoreIncompatible.message)")
+    let flags = try settings.makeDaemonFlags(engineID: root.engineID)
+    if let reason = flags.swarmIncompatibility, root.disk.isInSwarm {
+      throw .refused("failed to start cluster component: \(reason)")
     }
     let hostname = settings["hostname"] ?? LocalMachineInfo.hostname
-    applyDaemonEvent(.started(hostname: hostname, try settings.makeDaemonFlags(engineID: root.engineID), root.disk))
+    applyDaemonEvent(.started(hostname: hostname, flags, root.disk))
     plugins.found = { [weak self] in self?.applyDaemonEvent(.hostEvent(.found($0))) }
     plugins.writeError = { [weak self] in self?.log(.error, $0) }
     plugins.activateVolumePlugins(node.engine.volumes)

@@ -14,8 +14,8 @@ extension SwarmNode {
       // A user who moves the data root intends to keep the state, so the edits are discarded.
       if configured.settings["data-root"] != nil { discardEditedSwarmFiles() }
       try loadEditedSwarmFiles(at: now)
-      if configured.restoresLive, persistedState.isInSwarm {
-        throw .init(text: "failed to start cluster component: \(APIError.liveRestoreIncompatible.message)")
+      if let reason = configured.swarmIncompatibility, persistedState.isInSwarm {
+        throw .init(text: "failed to start cluster component: \(reason)")
       }
       engine.config.daemon = configured
       return true

@@ -22,7 +22,9 @@ struct FirewallRule: Equatable {
   var comment: String = ""
 
   /// Rules that differ only in their comments are the same rule.
-  static func == (a: FirewallRule, b: FirewallRule) -> Bool { a.action == b.action && a.target == b.target && a.source == b.source }
+  static func == (a: FirewallRule, b: FirewallRule) -> Bool {
+    a.action == b.action && a.target == b.target && a.source == b.source
+  }
 
   private static let services: SortedMap<String, String> = [
     "any": "1:65535", "dhcpv6-client": "546/udp", "docker-registry": "5000/tcp",
@@ -66,7 +68,8 @@ extension FileTree {
     readText(path)?.split(whereSeparator: \.isNewline).compactMap { line in
       let fields = line.split(separator: " ").map(String.init)
       if fields.count < 3 || line.hasPrefix("#") { return nil }
-      return FirewallRule(action: fields[0], target: fields[1], source: fields[2], comment: fields[3...].joined(separator: " "))
+      return FirewallRule(
+        action: fields[0], target: fields[1], source: fields[2], comment: fields[3...].joined(separator: " "))
     }
   }
 }

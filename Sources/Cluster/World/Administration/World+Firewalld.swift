@@ -45,7 +45,8 @@ extension World {
       case "--get-default-zone": return NodeAdminCommandResult(output: "public\n")
       case "--list-ports", "--list-services", "--list-sources", "--list-all":
         let own: [FirewallRule] = rules.filter { ($0.source == "any") == (zone == "public") }
-        return NodeAdminCommandResult(output: Self.formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: own, zone: zone))
+        return NodeAdminCommandResult(
+          output: Self.formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: own, zone: zone))
       default:
         let rule = try Self.parseFirewalldRule(option: name, value: value, zone: zone, command: command)
         let isThere = rules.contains(rule)
@@ -71,14 +72,18 @@ extension World {
   }
 
   /// Refuses the values, zones and combinations of options that would have no effect.
-  private static func checkFirewalldOptions(_ options: [(name: String, value: String)], command: NodeAdminCommand) throws(NodeAdminCommandError) {
+  private static func checkFirewalldOptions(_ options: [(name: String, value: String)], command: NodeAdminCommand)
+    throws(NodeAdminCommandError)
+  {
     let actionCount: Int = options.count { !["--permanent", "--zone"].contains($0.name) }
     for (name, value) in options where !name.hasPrefix("--add-") && !name.hasPrefix("--remove-") {
       if name == "--zone" {
         if ["public", "trusted"].contains(value) { continue }
         throw command.unsupportedError("the zone \(value)", use: "there are `public` and `trusted`")
       }
-      if !value.isEmpty, !name.hasPrefix("--query-") { throw command.unsupportedError("\(name) \(value)", use: "leave it out") }
+      if !value.isEmpty, !name.hasPrefix("--query-") {
+        throw command.unsupportedError("\(name) \(value)", use: "leave it out")
+      }
       let readsZone: Bool = name.hasPrefix("--query-") || name.hasPrefix("--list-")
       if name != "--permanent", (readsZone ? actionCount : options.count) > 1 {
         throw command.unsupportedError("\(name) with these other options", use: "run it as a command of its own")

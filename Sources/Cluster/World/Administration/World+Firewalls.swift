@@ -16,7 +16,9 @@ extension World {
   }
 
   mutating func saveFirewallRules(_ rules: [FirewallRule], at path: String, on host: HostID) {
-    writeNodeFile(rules.map { "\($0.action) \($0.target) \($0.source) \($0.comment)".trimmed() + "\n" }.joined(), to: path, on: host)
+    writeNodeFile(
+      rules.map { "\($0.action) \($0.target) \($0.source) \($0.comment)".trimmed() + "\n" }.joined(), to: path, on: host
+    )
   }
 
   mutating func setFirewall(_ tool: FirewallTool, isOn: Bool, on host: HostID) {

@@ -89,10 +89,14 @@ private struct JournalctlOptions {
     if follows, !options.hasOption("S") { count = 10 }
     if let attached = options["n"] {
       let text: String = attached.isEmpty ? operands.popFirst() ?? "10" : attached
-      guard text == "all" || text.first?.isNumber == true && Int(text) != nil else { throw command.makeError("Failed to parse --lines='\(text)'") }
+      guard text == "all" || text.first?.isNumber == true && Int(text) != nil else {
+        throw command.makeError("Failed to parse --lines='\(text)'")
+      }
       count = Int(text) ?? .max
     }
-    if let match = operands.first { throw command.unsupportedError("the match '\(match)'", use: "use `-u docker`, and grep") }
+    if let match = operands.first {
+      throw command.unsupportedError("the match '\(match)'", use: "use `-u docker`, and grep")
+    }
     if let text = options["S"] {
       guard let instant = Self.parseSinceTime(text, at: now) else {
         throw command.unsupportedError("this time", use: "write it as '10 minutes ago'")
@@ -101,7 +105,8 @@ private struct JournalctlOptions {
     }
     if options.hasOption("b") { since = max(since, boot) }
     if let text = options["p"] {
-      guard let level = Self.priorities.firstIndex(of: text) ?? Int(text), Self.priorities.indices.contains(level) else {
+      guard let level = Self.priorities.firstIndex(of: text) ?? Int(text), Self.priorities.indices.contains(level)
+      else {
         throw command.unsupportedError("the priority '\(text)'", use: "name one level, as in `-p err`")
       }
       priority = level
@@ -112,7 +117,9 @@ private struct JournalctlOptions {
     isBare = options["o"] == "cat"
   }
 
-  func shows(_ line: SystemdJournalLine) -> Bool { Self.priorities[...priority].contains(line.isError ? "err" : "info") }
+  func shows(_ line: SystemdJournalLine) -> Bool {
+    Self.priorities[...priority].contains(line.isError ? "err" : "info")
+  }
 
   /// Parses a `--since` value such as `today`, `10 minutes ago` or `-1h`.
   private static func parseSinceTime(_ text: String, at now: Instant) -> Instant? {

@@ -66,7 +66,8 @@ extension World {
     case "systemctl", "service": return try runSystemctl(&command)
     case "journalctl": return try runJournalctl(&command)
     case "apt", "apt-cache", "apt-get", "apt-mark", "dpkg": return try runPackageCommand(&command)
-    case "apk": throw command.unsupportedError("an upgrade", use: "a node's Docker is the package docker-ce of `apt-get`")
+    case "apk":
+      throw command.unsupportedError("an upgrade", use: "a node's Docker is the package docker-ce of `apt-get`")
     case "ufw": return try runUFW(command)
     case "firewall-cmd": return try runFirewallCmd(command)
     case "netstat", "ss":
@@ -80,7 +81,8 @@ extension World {
 
   private mutating func runShutdownCommand(_ command: NodeAdminCommand) throws(NodeAdminCommandError) {
     let isShutdown: Bool = command.name == "shutdown"
-    let options = try command.parse(ToolSyntax(isShutdown ? "reboot|r poweroff|P|h halt|H" : "reboot poweroff|p halt", maxOperands: 1))
+    let options = try command.parse(
+      ToolSyntax(isShutdown ? "reboot|r poweroff|P|h halt|H" : "reboot poweroff|p halt", maxOperands: 1))
     let time: String = options.operands.first ?? (isShutdown ? "+1" : "now")
     if !["now", "0", "+0"].contains(time) {
       throw command.unsupportedError("this form", use: "use `reboot` or `shutdown -h now`")

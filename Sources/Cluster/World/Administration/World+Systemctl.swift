@@ -40,7 +40,8 @@ extension World {
       throw command.makeError("Too many arguments.")
     }
     if verb == "edit" {
-      throw command.unsupportedError("`edit`", use: "write /etc/systemd/system/docker.service.d/override.conf with `cat`")
+      throw command.unsupportedError(
+        "`edit`", use: "write /etc/systemd/system/docker.service.d/override.conf with `cat`")
     }
     if ["reboot", "poweroff", "halt"].contains(verb) {
       shutDownMachine(command.host, thenReboot: verb == "reboot")

@@ -98,7 +98,9 @@ extension World {
       comment = arguments.removeLast().split(whereSeparator: \.isWhitespace).joined(separator: " ")
       arguments.removeLast()
     }
-    for keyword in ["from", "to", "proto", "port", "app"] where arguments.count(where: { $0 == keyword }) > 1 { throw refusal }
+    for keyword in ["from", "to", "proto", "port", "app"] where arguments.count(where: { $0 == keyword }) > 1 {
+      throw refusal
+    }
     guard let action = arguments.popFirst(), ["allow", "deny", "reject"].contains(action), !arguments.isEmpty else {
       throw refusal
     }
@@ -133,7 +135,10 @@ extension World {
     let head = "Status: active\n" + (style == "verbose" ? "Default: \(policy) (incoming), allow (outgoing)\n" : "")
     func displayName(of address: String) -> String { address == "any" ? "Anywhere" : address }
     let rows = rules.filter { $0.target != "default" }.map {
-      [displayName(of: $0.target), $0.action.uppercased(), displayName(of: $0.source) + ($0.comment.isEmpty ? "" : "  # " + $0.comment)]
+      [
+        displayName(of: $0.target), $0.action.uppercased(),
+        displayName(of: $0.source) + ($0.comment.isEmpty ? "" : "  # " + $0.comment),
+      ]
     }
     let lines = ([["To", "Action", "From"], ["--", "------", "----"]] + rows).enumerated().map { index, row in
       let number =

@@ -32,7 +32,9 @@ struct AptTransaction {
     for request in options.operands.dropFirst() {
       let name = String(request.prefix { !"=/:".contains($0) })
       let suffix: Substring = request.dropFirst(name.count)
-      guard name.first?.isLetter == true || name.first?.isNumber == true, name.last != "-", suffix.isEmpty || suffix.first == "=" else {
+      guard name.first?.isLetter == true || name.first?.isNumber == true, name.last != "-",
+        suffix.isEmpty || suffix.first == "="
+      else {
         throw Self.error("'\(request)' is not modelled; name a package as NAME or NAME=VERSION")
       }
       let version: String? = suffix.isEmpty ? nil : String(suffix.dropFirst())
@@ -59,7 +61,8 @@ struct AptTransaction {
 
   /// What apt prints before it changes anything.
   var summary: String {
-    let replaced: [String] = changes.filter { $0.version != database.installedVersion(of: $0.package) }.map(\.package.rawValue)
+    let replaced: [String] = changes.filter { $0.version != database.installedVersion(of: $0.package) }.map(
+      \.package.rawValue)
     let upgraded: [String] = replaced.filter { !downgraded.contains($0) }
     let lists: [(title: String, names: [String])] = [
       ("NEW packages will be installed", newPackages), ("packages have been kept back", keptBack),
@@ -67,11 +70,14 @@ struct AptTransaction {
       ("packages will be DOWNGRADED", downgraded),
     ]
     var text: String = remarks
-    for (title, names) in lists where !names.isEmpty { text += "The following \(title):\n  \(names.sorted().joined(separator: " "))\n" }
+    for (title, names) in lists where !names.isEmpty {
+      text += "The following \(title):\n  \(names.sorted().joined(separator: " "))\n"
+    }
     text += "\(upgraded.count) upgraded, \(newPackages.count) newly installed, "
     if changes.count > replaced.count { text += "\(changes.count - replaced.count) reinstalled, " }
     if !downgraded.isEmpty { text += "\(downgraded.count) downgraded, " }
-    return text + "0 to remove and \(database.upgradablePackages.count { !replaced.contains($0.rawValue) }) not upgraded.\n"
+    return text
+      + "0 to remove and \(database.upgradablePackages.count { !replaced.contains($0.rawValue) }) not upgraded.\n"
   }
 
   /// Why apt does not go on; nil if it does.
@@ -83,16 +89,20 @@ struct AptTransaction {
     }
     if changedHolds.isEmpty || options.hasOption("allow-change-held-packages") { return nil }
     if assumesYes { return "E: Held packages were changed and -y was used without --allow-change-held-packages.\n" }
-    return options.hasOption("s") ? nil : "Abort.\nswarmlab: apt cannot ask here; `apt-mark unhold` releases a held package\n"
+    return options.hasOption("s")
+      ? nil : "Abort.\nswarmlab: apt cannot ask here; `apt-mark unhold` releases a held package\n"
   }
 
   /// What apt prints while it makes the changes, or in their place with `--simulate`.
   var progress: String {
     if options.hasOption("s") {
-      let lines: [String] = changes.map { "Inst \($0.package.rawValue) [\(database.installedVersion(of: $0.package))] (\($0.version))\n" }
+      let lines: [String] = changes.map {
+        "Inst \($0.package.rawValue) [\(database.installedVersion(of: $0.package))] (\($0.version))\n"
+      }
       return lines.joined() + newPackages.map { "Inst \($0)\n" }.joined()
     }
-    return (newPackages + changes.map { "\($0.package.rawValue) (\($0.version))" }).map { "Setting up \($0) ...\n" }.joined()
+    return (newPackages + changes.map { "\($0.package.rawValue) (\($0.version))" }).map { "Setting up \($0) ...\n" }
+      .joined()
   }
 
   private mutating func add(_ package: DockerPackage, version wanted: String?) throws(NodeAdminCommandError) {
@@ -110,17 +120,21 @@ struct AptTransaction {
   }
 
   /// Returns the version that matches, or else the nearest one to a version that the real repository could have.
-  private mutating func findVersion(_ wanted: String, of package: DockerPackage) throws(NodeAdminCommandError) -> String {
+  private mutating func findVersion(_ wanted: String, of package: DockerPackage) throws(NodeAdminCommandError) -> String
+  {
     let available: [String] = package.availableVersions
     if let match = available.first(where: PathPattern(wanted).matches) { return match }
-    let isWellFormed: Bool = wanted.hasPrefix("5:") == available[0].hasPrefix("5:") && wanted.contains(where: "-*".contains)
+    let isWellFormed: Bool =
+      wanted.hasPrefix("5:") == available[0].hasPrefix("5:") && wanted.contains(where: "-*".contains)
     guard isWellFormed, let major = SoftwareVersion(String(wanted.prefix { !".*".contains($0) }))?.numbers.first else {
       throw Self.error(
         "Version '\(wanted)' for '\(package.rawValue)' was not found\n"
           + "swarmlab: `apt-cache madison \(package.rawValue)` lists the versions")
     }
-    let nearest: String = available.first { SoftwareVersion($0)?.numbers.first ?? 0 <= major } ?? available[available.count - 1]
-    notices += "swarmlab: \(package.rawValue) \(wanted) is not simulated; the nearest version, \(nearest), is used instead\n"
+    let nearest: String =
+      available.first { SoftwareVersion($0)?.numbers.first ?? 0 <= major } ?? available[available.count - 1]
+    notices +=
+      "swarmlab: \(package.rawValue) \(wanted) is not simulated; the nearest version, \(nearest), is used instead\n"
     return nearest
   }
 

@@ -10,14 +10,16 @@ extension NodePackageDatabase {
   func describeVersions(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> String {
     let operands: [String] = try command.parse(ToolSyntax("q|quiet")).operands
     guard operands.count > 1, ["madison", "policy"].contains(operands[0]) else {
-      throw command.unsupportedError("this form", use: "use `apt-cache madison docker-ce` or `apt-cache policy docker-ce`")
+      throw command.unsupportedError(
+        "this form", use: "use `apt-cache madison docker-ce` or `apt-cache policy docker-ce`")
     }
     var text: String = ""
     for package in try packages(matching: operands.dropFirst(), command: command) {
       if operands[0] == "policy" {
         text += policy(of: package)
       } else {
-        text += package.availableVersions.map { "\(package.rawValue.rightAligned(toWidth: 10)) | \($0) | \(source)\n" }.joined()
+        text += package.availableVersions.map { "\(package.rawValue.rightAligned(toWidth: 10)) | \($0) | \(source)\n" }
+          .joined()
       }
     }
     return text
@@ -31,7 +33,8 @@ extension NodePackageDatabase {
       let installed: String = installedVersion(of: package)
       let candidate: String = candidate(of: package)
       if options.hasOption("u"), candidate == installed { continue }
-      let shown: [String] = options.hasOption("a") ? package.availableVersions : [options.hasOption("i") ? installed : candidate]
+      let shown: [String] =
+        options.hasOption("a") ? package.availableVersions : [options.hasOption("i") ? installed : candidate]
       for version in shown {
         text += "\(package.rawValue)/trixie\(version == installed ? ",now" : "") \(version) \(architecture)"
         if version == installed {
@@ -49,8 +52,12 @@ extension NodePackageDatabase {
   func runDpkg(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> String {
     if command.arguments == ["--print-architecture"] { return "\(architecture)\n" }
     let patterns: ArraySlice<String> = command.arguments.dropFirst()
-    guard ["-l", "--list", "--get-selections"].contains(command.arguments.first), !patterns.contains(where: { $0.hasPrefix("-") }) else {
-      throw command.unsupportedError("this form", use: "there are -l, --get-selections and --print-architecture; change packages with apt-get and apt-mark")
+    guard ["-l", "--list", "--get-selections"].contains(command.arguments.first),
+      !patterns.contains(where: { $0.hasPrefix("-") })
+    else {
+      throw command.unsupportedError(
+        "this form",
+        use: "there are -l, --get-selections and --print-architecture; change packages with apt-get and apt-mark")
     }
     if command.arguments[0] == "--get-selections" {
       let names: [String] = (DockerPackage.allCases.map(\.rawValue) + otherPackages).sorted()
@@ -66,7 +73,9 @@ extension NodePackageDatabase {
   }
 
   /// Returns Docker's packages that match the patterns, or all of them if there is no pattern.
-  private func packages(matching patterns: ArraySlice<String>, command: NodeAdminCommand) throws(NodeAdminCommandError) -> [DockerPackage] {
+  private func packages(matching patterns: ArraySlice<String>, command: NodeAdminCommand) throws(NodeAdminCommandError)
+    -> [DockerPackage]
+  {
     var found: [DockerPackage] = patterns.isEmpty ? DockerPackage.allCases : []
     for pattern in patterns {
       let matches: [DockerPackage] = DockerPackage.matching(pattern)
@@ -80,7 +89,8 @@ extension NodePackageDatabase {
 
   private func policy(of package: DockerPackage) -> String {
     let installed: String = installedVersion(of: package)
-    var text: String = "\(package.rawValue):\n  Installed: \(installed)\n  Candidate: \(candidate(of: package))\n  Version table:\n"
+    var text: String =
+      "\(package.rawValue):\n  Installed: \(installed)\n  Candidate: \(candidate(of: package))\n  Version table:\n"
     for version in package.availableVersions {
       text += " \(version == installed ? "***" : "   ") \(version) \(priority(of: package, version: version))\n"
       text += "        500 \(source)\n"
@@ -92,5 +102,7 @@ extension NodePackageDatabase {
 
 extension DockerPackage {
   /// Returns the packages that a name or a glob pattern selects.
-  static func matching(_ pattern: String) -> [DockerPackage] { allCases.filter { PathPattern(pattern).matches($0.rawValue) } }
+  static func matching(_ pattern: String) -> [DockerPackage] {
+    allCases.filter { PathPattern(pattern).matches($0.rawValue) }
+  }
 }

@@ -35,16 +35,22 @@ struct NodePackageDatabase {
     firstVersion = flags.engineVersion
     architecture = flags.architecture
     holds = (files.readText(Self.holdsPath) ?? "").split(whereSeparator: \.isWhitespace).map(String.init)
-    let added: [String] = SimulatedPackageManager.installedPackages(in: files).filter { DockerPackage(rawValue: $0) == nil }
+    let added: [String] = SimulatedPackageManager.installedPackages(in: files).filter {
+      DockerPackage(rawValue: $0) == nil
+    }
     otherPackages = (["curl", "firewalld", "jq", "ufw"].filter { !added.contains($0) } + added).sorted()
     let folder: String = "/etc/apt/preferences.d"
-    let names: [String] = ((try? files.listDirectory(folder)) ?? []).filter { !$0.contains(".") || $0.hasSuffix(".pref") }
+    let names: [String] = ((try? files.listDirectory(folder)) ?? []).filter {
+      !$0.contains(".") || $0.hasSuffix(".pref")
+    }
     for path in ["/etc/apt/preferences"] + names.map({ "\(folder)/\($0)" }) { try readPins(at: path) }
   }
 
   func isInstalled(_ name: String) -> Bool { DockerPackage(rawValue: name) != nil || otherPackages.contains(name) }
 
-  func installedVersion(of package: DockerPackage) -> String { package.installedVersion(in: files, first: firstVersion) }
+  func installedVersion(of package: DockerPackage) -> String {
+    package.installedVersion(in: files, first: firstVersion)
+  }
 
   func isDowngrade(of package: DockerPackage, to version: String) -> Bool {
     package.availableVersions.drop { $0 != installedVersion(of: package) }.dropFirst().contains(version)
@@ -65,7 +71,9 @@ struct NodePackageDatabase {
     return best.version
   }
 
-  var upgradablePackages: [DockerPackage] { DockerPackage.allCases.filter { candidate(of: $0) != installedVersion(of: $0) } }
+  var upgradablePackages: [DockerPackage] {
+    DockerPackage.allCases.filter { candidate(of: $0) != installedVersion(of: $0) }
+  }
 
   private mutating func readPins(at path: String) throws(NodeAdminCommandError) {
     guard let bytes = try? files.read(path) else { return }
@@ -79,9 +87,12 @@ struct NodePackageDatabase {
       let pin: [String] = field("pin")
       let hasRegularExpression: Bool = (patterns + pin).contains { $0.hasPrefix("/") }
       if packages.isEmpty, !hasRegularExpression { continue }
-      guard !hasRegularExpression, pin.count == 2, pin[0] == "version", let priority = Int(field("pin-priority").joined()) else {
+      guard !hasRegularExpression, pin.count == 2, pin[0] == "version",
+        let priority = Int(field("pin-priority").joined())
+      else {
         throw NodeAdminCommandError(
-          message: "E: \(path): this pin is not modelled; write `Package: docker-ce*`, `Pin: version 5:28.*` and `Pin-Priority: 1001`",
+          message:
+            "E: \(path): this pin is not modelled; write `Package: docker-ce*`, `Pin: version 5:28.*` and `Pin-Priority: 1001`",
           code: 100)
       }
       pins.append(Pin(packages: packages, versions: PathPattern(pin[1]), priority: priority))

@@ -23,12 +23,15 @@ extension World {
     return plan.nodes[host.index].daemon.installedEngineVersion(in: self[host].engine.machineFiles)
   }
 
-  mutating func runPackageCommand(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
+  mutating func runPackageCommand(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError)
+    -> NodeAdminCommandResult
+  {
     if command.progress != nil { return restartDockerAfterInstallation(&command) }
     let host: HostID = command.host
     let database = try NodePackageDatabase(files: self[host].engine.machineFiles, flags: plan.nodes[host.index].daemon)
     switch (command.name, command.arguments.first { !$0.hasPrefix("-") }) {
-    case ("apt-cache", _), ("apt", "policy"): return NodeAdminCommandResult(output: try database.describeVersions(command))
+    case ("apt-cache", _), ("apt", "policy"):
+      return NodeAdminCommandResult(output: try database.describeVersions(command))
     case ("apt", "list"): return NodeAdminCommandResult(output: try database.list(command))
     case ("dpkg", _): return NodeAdminCommandResult(output: try database.runDpkg(command))
     case ("apt-mark", _): return NodeAdminCommandResult(output: try runAptMark(command, in: database))
@@ -36,11 +39,15 @@ extension World {
     }
   }
 
-  private mutating func runAptGet(_ command: inout NodeAdminCommand, in database: NodePackageDatabase) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
+  private mutating func runAptGet(_ command: inout NodeAdminCommand, in database: NodePackageDatabase)
+    throws(NodeAdminCommandError) -> NodeAdminCommandResult
+  {
     let options: ParsedToolArguments = try command.parse(Self.aptSyntax)
     // A lab has no conflicting configuration files, locks or downloads, so these settings have nothing to change.
     let idleSettings: [String] = ["dpkg::options::=--force-conf", "dpkg::lock::", "dpkg::use-pty", "acquire::"]
-    if let setting = options.allValues(of: "o").first(where: { !idleSettings.contains(where: $0.lowercased().hasPrefix) }) {
+    if let setting = options.allValues(of: "o").first(where: {
+      !idleSettings.contains(where: $0.lowercased().hasPrefix)
+    }) {
       throw command.unsupportedError("the setting \(setting)", use: "leave it out")
     }
     let verb: String = options.operands.first ?? ""
@@ -52,7 +59,8 @@ extension World {
       reply.output = verb == "update" ? "Hit:1 \(NodePackageDatabase.repository) trixie InRelease\n" + reply.output : ""
     case "remove", "purge", "autoremove":
       if let name = names.first(where: { database.isInstalled($0) || !DockerPackage.matching($0).isEmpty }) {
-        throw command.unsupportedError("removing \(name)", use: "`apt-get install docker-ce=VERSION` changes Docker's version without that")
+        throw command.unsupportedError(
+          "removing \(name)", use: "`apt-get install docker-ce=VERSION` changes Docker's version without that")
       }
       reply.output += names.map { "Package '\($0)' is not installed, so not removed\n" }.joined()
     case "install", "reinstall", "upgrade", "dist-upgrade", "full-upgrade":
@@ -65,38 +73,50 @@ extension World {
       reply.output = plan + transaction.progress
       reply.error = transaction.notices + reply.error
     default:
-      throw command.unsupportedError("this form", use: "there are update, install and upgrade, `apt list` and `apt policy`")
+      throw command.unsupportedError(
+        "this form", use: "there are update, install and upgrade, `apt list` and `apt policy`")
     }
     if options.allValues(of: "q").count > 1, !options.hasOption("s") { reply.output = "" }
     return reply
   }
 
-  private mutating func install(_ transaction: AptTransaction, in database: NodePackageDatabase, command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
+  private mutating func install(
+    _ transaction: AptTransaction, in database: NodePackageDatabase, command: inout NodeAdminCommand
+  ) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
     if transaction.changes.isEmpty, transaction.newPackages.isEmpty { return NodeAdminCommandResult() }
     let now: Instant = now
     try changePackageFiles(of: command.host) { (files: inout FileTree) throws(FileError) in
       _ = try SimulatedPackageManager.run(["apt-get", "install"] + transaction.newPackages, on: &files, at: now)
-      for change in transaction.changes { try files.writeLines([change.version], to: change.package.versionPath, at: now) }
+      for change in transaction.changes {
+        try files.writeLines([change.version], to: change.package.versionPath, at: now)
+      }
       if transaction.changedHolds.isEmpty { return }
-      try files.writeLines(database.holds.filter { !transaction.changedHolds.contains($0) }, to: NodePackageDatabase.holdsPath, at: now)
+      try files.writeLines(
+        database.holds.filter { !transaction.changedHolds.contains($0) }, to: NodePackageDatabase.holdsPath, at: now)
     }
-    return transaction.changes.contains { $0.package == .engine } ? restartDockerAfterInstallation(&command) : NodeAdminCommandResult()
+    return transaction.changes.contains { $0.package == .engine }
+      ? restartDockerAfterInstallation(&command) : NodeAdminCommandResult()
   }
 
   /// Does what the post-installation script of `docker-ce` does.
   private mutating func restartDockerAfterInstallation(_ command: inout NodeAdminCommand) -> NodeAdminCommandResult {
     do { return try startStopOrRestartDocker(verb: "restart", command: &command) } catch {
-      return NodeAdminCommandResult(error: error.message + "\nE: Sub-process /usr/bin/dpkg returned an error code (1)\n", code: 100)
+      return NodeAdminCommandResult(
+        error: error.message + "\nE: Sub-process /usr/bin/dpkg returned an error code (1)\n", code: 100)
     }
   }
 
-  private mutating func runAptMark(_ command: NodeAdminCommand, in database: NodePackageDatabase) throws(NodeAdminCommandError) -> String {
+  private mutating func runAptMark(_ command: NodeAdminCommand, in database: NodePackageDatabase)
+    throws(NodeAdminCommandError) -> String
+  {
     let operands: [String] = try command.parse(ToolSyntax()).operands
     let names: [String] = operands.dropFirst().flatMap { pattern -> [String] in
       let matches: [String] = DockerPackage.matching(pattern).map(\.rawValue)
       return matches.isEmpty ? [pattern] : matches
     }
-    if operands.first == "showhold" { return database.holds.filter { names.isEmpty || names.contains($0) }.map { $0 + "\n" }.joined() }
+    if operands.first == "showhold" {
+      return database.holds.filter { names.isEmpty || names.contains($0) }.map { $0 + "\n" }.joined()
+    }
     guard ["hold", "unhold"].contains(operands.first), !names.isEmpty else {
       throw command.unsupportedError("this form", use: "there are `hold PACKAGE`, `unhold PACKAGE` and `showhold`")
     }
@@ -121,8 +141,12 @@ extension World {
   }
 
   /// Makes all the writes of `change` on a node, or none.
-  private mutating func changePackageFiles(of host: HostID, _ change: (inout FileTree) throws(FileError) -> Void) throws(NodeAdminCommandError) {
-    if faults.contains(.fullDisk(host)) { throw AptTransaction.error("Write error - write (28: No space left on device)") }
+  private mutating func changePackageFiles(of host: HostID, _ change: (inout FileTree) throws(FileError) -> Void)
+    throws(NodeAdminCommandError)
+  {
+    if faults.contains(.fullDisk(host)) {
+      throw AptTransaction.error("Write error - write (28: No space left on device)")
+    }
     var files: FileTree = files(of: host)
     files.startRecordingWrites()
     do { try change(&files) } catch { throw AptTransaction.error("Could not write to /var/lib/dpkg: \(error.message)") }
