@@ -95,7 +95,7 @@ import Workloads
     #expect(try exec(&rig, in: "web", "ls /run/secrets").output == "db_password\n")
     #expect(
       try exec(&rig, in: "web", "cat /etc/resolv.conf | grep ^nameserver").output
-        == "nameserver 8.8.8.8\nnameserver 8.8.4.4\n")
+        == "nameserver 8.8.8.8\n")
     let bytes = rig.engine.onDisk.archived()
     #expect(!String(decoding: bytes, as: UTF8.self).includes("s3cret"))
   }

@@ -23,7 +23,16 @@ struct BodyComparison {
     }
   }
 
-  private mutating func objects(_ a: [JSON.Field], _ b: [JSON.Field], _ path: String) {
+  /// The fields that show the recording machines' registry mirror and cgroup v1, which a lab does not have.
+  private static let setUpFields: [String] = [
+    ".RegistryConfig.IndexConfigs", ".RegistryConfig.Mirrors", ".KernelMemory", ".KernelMemoryTCP", ".OomKillDisable",
+    ".HostConfig.CgroupnsMode", ".cpu_stats.cpu_usage.percpu_usage", ".precpu_stats.cpu_usage.percpu_usage",
+    ".memory_stats.max_usage", ".memory_stats.stats",
+  ]
+
+  private mutating func objects(_ expected: [JSON.Field], _ actual: [JSON.Field], _ path: String) {
+    let a = expected.filter { !Self.setUpFields.contains("\(path).\($0.key)") }
+    let b = actual.filter { !Self.setUpFields.contains("\(path).\($0.key)") }
     // Keys that are IDs themselves tell nothing; their values are alike.
     if (a + b).contains(where: { $0.key.wholeMatch(of: BodyComparison.drawnKey) != nil }) {
       if let one = a.first, let other = b.first {

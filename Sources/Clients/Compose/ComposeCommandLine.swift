@@ -75,7 +75,9 @@ public enum ComposeCommandLine {
     guard case .parsed(let flags, let arguments) = try parseArguments(commandLine, using: parser) else {
       return session.write(command.helpText(in: session))
     }
-    if flags.boolValue("dry-run") { throw CLIError("the built-in docker compose has no dry run") }
+    if flags.boolValue("dry-run") || globals.boolValue("dry-run") {
+      throw CLIError("the built-in docker compose has no dry run")
+    }
     if arguments.count < command.minimumArgumentCount {
       throw CLIError("requires at least \(command.minimumArgumentCount) arg(s), only received \(arguments.count)")
     }

@@ -149,7 +149,14 @@ final class ReplayingCLIHost: CLIHost {
   }
 
   func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
-    if let host, !host.hasPrefix("unix://"), !host.includes("127.0.0.1"), !host.includes("localhost") {
+    if let host, host.hasPrefix("unix://") {
+      let path = String(host.trimmingPrefix("unix://"))
+      guard ["/var/run/docker.sock", "/run/docker.sock"].contains(path) || fileExists(path) else {
+        throw EngineUnreachableError(reason: "dial unix \(path): connect: no such file or directory")
+      }
+    } else if let host,
+      !host.split(whereSeparator: "/:@".contains).contains(where: { $0 == "127.0.0.1" || $0 == "localhost" })
+    {
       throw EngineUnreachableError(reason: "dial tcp: only this machine's Docker engine is reachable, not \(host)")
     }
     return ReplayingEngineClient(self)

@@ -1,3 +1,4 @@
+import EngineTypes
 import Shell
 import SimBase
 
@@ -17,6 +18,7 @@ struct ContainerProcfsGenerator: Sendable {
   let cpus: Int
   /// The machine's memory, in bytes.
   let memory: UInt64
+  let architecture: MachineArchitecture
   let isDiskFull: Bool
   let now: Instant
 
@@ -70,7 +72,7 @@ struct ContainerProcfsGenerator: Sendable {
   private var settings: SortedMap<String, String> {
     var settings: SortedMap<String, String> = [
       "fs/file-max": "9223372036854775807", "kernel/hostname": hostname, "kernel/ostype": "Linux",
-      "kernel/osrelease": ProcAndSysFiles.kernelRelease,
+      "kernel/arch": architecture.kernelName, "kernel/osrelease": ProcAndSysFiles.kernelRelease,
       "kernel/pid_max": "4194304", "net/core/somaxconn": "4096", "net/ipv4/ip_forward": "1",
       "net/ipv4/ip_local_port_range": "32768\t60999", "net/ipv4/ip_nonlocal_bind": "0",
       "net/ipv4/ip_unprivileged_port_start": "0", "net/ipv4/ping_group_range": "0\t2147483647",
@@ -105,11 +107,13 @@ extension Engine {
   /// Returns the data from which a container's `/proc`, `/sys` and mount table are generated.
   func procfsInfo(of containerNumber: ContainerNumber, at now: Instant) -> ContainerProcfsGenerator {
     let container = disk.containers[existing: containerNumber]
+    let hardware = hardware(seenFrom: containerNumber)
     return ContainerProcfsGenerator(
       id: container.id, hostname: container.hostname, config: container.config, host: container.host,
       hasInit: usesInitProcess(container), mounts: container.mounts,
       injectedFiles: memory.injectedFiles[containerNumber] ?? [],
-      cpus: config.cpus, memory: config.memory, isDiskFull: machineFaults(in: container.id).isDiskFull,
+      cpus: hardware.cpus, memory: hardware.memory, architecture: hardware.architecture,
+      isDiskFull: machineFaults(in: container.id).isDiskFull,
       now: now)
   }
 }

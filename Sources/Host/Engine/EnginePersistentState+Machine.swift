@@ -55,7 +55,7 @@ extension EnginePersistentState {
       try? tree.makeDirectory(String(path), createsParents: true, at: .zero)
     }
     for path in ["/dev/shm", "/tmp", "/var/tmp"] { try? tree.setMode(of: path, to: 0o1777) }
-    let name = "NAME=\"Debian GNU/Linux\"\nVERSION_ID=\"13\"\nID=debian\n"
+    let name = "NAME=\"Debian GNU/Linux\"\nVERSION_ID=\"13\"\nVERSION_CODENAME=trixie\nID=debian\n"
     let files = [
       ("/dev/kmsg", ""), ("/dev/null", ""), ("/dev/random", ""), ("/dev/urandom", ""), ("/dev/zero", ""),
       ("/etc/group", "root:x:0:\ndocker:x:999:\n"), ("/etc/hostname", ""), ("/etc/hosts", "127.0.0.1\tlocalhost\n"),
@@ -63,7 +63,8 @@ extension EnginePersistentState {
       ("/etc/os-release", "PRETTY_NAME=\"Debian GNU/Linux 13 (trixie)\"\n" + name),
       ("/etc/passwd", "root:x:0:0:root:/root:/bin/bash\n"), ("/etc/resolv.conf", "nameserver 8.8.8.8\n"),
       ("/etc/timezone", "Etc/UTC\n"), ("/proc/loadavg", "0.00 0.00 0.00 1/120 1\n"),
-      ("/proc/version", "Linux version 6.12.48\n"), ("/run/docker.sock", ""), ("/var/run/docker.sock", ""),
+      ("/proc/version", "Linux version \(ProcAndSysFiles.kernelRelease)\n"), ("/run/docker.sock", ""),
+      ("/var/run/docker.sock", ""),
     ]
     for (path, text) in files { try? tree.write(path, contents: Array(text.utf8), at: .zero) }
     return tree

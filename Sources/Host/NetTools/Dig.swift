@@ -8,15 +8,13 @@ import SimSockets
 /// Source: bind9 `bin/dig/dig.c`.
 struct Dig: SimulatedNetworkProgram {
   private let arguments: String
-  private let flavor: NetTool.ToolImplementation
   private let question: DNSLookup
   private let server: String?
   /// The display options, such as `+noall +answer`.
   private let displayOptions: SortedMap<String, Bool>
   private var start = Instant.zero
 
-  init(_ tokens: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
-    self.flavor = flavor
+  init(_ tokens: ArraySlice<String>) throws(ToolUsageError) {
     arguments = tokens.joined(separator: " ")
     var (name, type, server): (String?, String, String?) = (nil, "", nil)
     var shown: SortedMap<String, Bool> = [:]
@@ -102,8 +100,7 @@ struct Dig: SimulatedNetworkProgram {
     _ answer: DNSLookupResult, server: String, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     let isShort = displayOptions["short"] ?? false
-    let version = flavor == .debian ? "9.18.49-1~deb12u3-Debian" : "9.20.10"
-    let banner = "\n; <<>> DiG \(version) <<>> \(arguments)\n;; global options: +cmd"
+    let banner = "\n; <<>> DiG 9.20.10 <<>> \(arguments)\n;; global options: +cmd"
     if answer == .timedOut {
       for _ in 0..<3 { out.print(";; communications error to \(server)#53: timed out") }
       if !isShort, isOutputSectionEnabled("cmd") { out.print(banner) }

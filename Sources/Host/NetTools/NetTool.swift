@@ -32,7 +32,7 @@ public enum NetTool {
       switch name {
       case "ab": return try ApacheBench(arguments)
       case "curl": return try Curl(arguments, isTerminal: isTerminal, version: curlVersion)
-      case "dig": return try Dig(arguments, flavor: flavor)
+      case "dig": return try Dig(arguments)
       case "getent": return try GetEnt(arguments, flavor: flavor)
       case "nc": return try Netcat.makeProgram(arguments, flavor: flavor)
       case "mariadb-admin", "mysqladmin", "pg_isready": return try DatabaseReadinessCheck(String(name), arguments)

@@ -10,7 +10,8 @@ enum ComposeBuildCommand {
     use: "build [OPTIONS] [SERVICE...]", short: "Build or rebuild services",
     options: [
       CLIOption("build-arg", nil, .texts, "Set build-time variables for services"),
-      CLIOption("builder", nil, "Set builder to use"), CLIOption("check", nil, .bool, "Check build configuration"),
+      CLIOption("builder", nil, "Set builder to use").markingUnimplemented(),
+      CLIOption("check", nil, .bool, "Check build configuration"),
       CLIOption("memory", "m", .bytes, "Set memory limit for the build container. Not supported by BuildKit."),
       CLIOption("no-cache", nil, .bool, "Do not use cache when building the image"),
       CLIOption("print", nil, .bool, "Print equivalent bake file"),

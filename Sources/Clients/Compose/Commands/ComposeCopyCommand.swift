@@ -50,7 +50,9 @@ enum ComposeCopyCommand {
       for replica in chosen {
         let whole = "\(replica.id):\(containerPath.after)"
         let ends = from == nil ? [source, whole] : [whole, target]
-        try call.session.runCommand(ContainerCopyCommand.command, path: "docker cp", arguments: ["--quiet"] + ends)
+        let options = ["archive", "follow-link"].filter(call.flags.boolValue).map { "--" + $0 }
+        try call.session.runCommand(
+          ContainerCopyCommand.command, path: "docker cp", arguments: ["--quiet"] + options + ends)
         progress.reportProgress(of: replica.name, status: "Copied", state: .done, text: progressText(for: replica))
       }
     }

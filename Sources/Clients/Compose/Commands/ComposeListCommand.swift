@@ -16,6 +16,7 @@ enum ComposeListCommand {
     ], run: run)
 
   private static func run(_ call: ComposeInvocation) throws(CLIError) {
+    if let word = call.arguments.first { throw CLIError("unknown command \(word.goQuoted) for \"docker compose ls\"") }
     let wanted = call.flags.filters()
     if let other = wanted.pairs.first(where: { $0.key != "name" }) { throw CLIError("invalid filter '\(other.key)'") }
     var query = APIListFilters(("label", ComposeLabel.project), ("label", ComposeLabel.hash)).query

@@ -68,11 +68,11 @@ enum ImageBuildFlags {
     CLIOption("cpu-shares", "c", .int, "CPU shares (relative weight)"),
     CLIOption("cpuset-cpus", nil, "CPUs in which to allow execution (0-3, 0,1)"),
     CLIOption("cpuset-mems", nil, "MEMs in which to allow execution (0-3, 0,1)"),
-    CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
+    CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification").markingUnimplemented(),
     CLIOption("file", "f", "Name of the Dockerfile (Default is \"PATH/Dockerfile\")"),
     CLIOption("force-rm", nil, .bool, "Always remove intermediate containers"),
     CLIOption("iidfile", nil, "Write the image ID to the file"),
-    CLIOption("isolation", nil, "Container isolation technology"),
+    CLIOption("isolation", nil, "Container isolation technology").markingUnimplemented(),
     CLIOption("label", nil, .list, "Set metadata for an image"),
     CLIOption("memory", "m", .bytes, "Memory limit"),
     CLIOption("memory-swap", nil, .swapBytes, "Swap limit equal to memory plus swap: -1 to enable unlimited swap"),
@@ -82,12 +82,13 @@ enum ImageBuildFlags {
     CLIOption("pull", nil, .bool, "Always attempt to pull a newer version of the image"),
     CLIOption("quiet", "q", .bool, "Suppress the build output and print image ID on success"),
     CLIOption("rm", nil, .bool, default: "true", "Remove intermediate containers after a successful build"),
-    CLIOption("security-opt", nil, .strings, "Security options"),
+    CLIOption("security-opt", nil, .strings, "Security options").markingUnimplemented(),
     CLIOption("shm-size", nil, .bytes, "Size of \"/dev/shm\""),
-    CLIOption("squash", nil, .bool, hidden: true, "Squash newly built layers into a single new layer"),
+    CLIOption("squash", nil, .bool, hidden: true, "Squash newly built layers into a single new layer")
+      .markingUnimplemented(),
     CLIOption("tag", "t", .tag, "Name and optionally a tag in the \"name:tag\" format"),
     CLIOption("target", nil, "Set the target build stage to build."),
-    CLIOption("ulimit", nil, .ulimit, shows: "[]", "Ulimit options"),
+    CLIOption("ulimit", nil, .ulimit, shows: "[]", "Ulimit options").markingUnimplemented(),
   ]
 
   /// Converts the build flags into the query parameters of `POST /build`.

@@ -7,7 +7,7 @@ import SimBase
 /// As with `cp -a`, the destination path depends on whether the source and target exist, are directories, and end in
 /// `/` or `/.`.
 ///
-/// **Differs from Docker:** links are followed.
+/// **Differs from Docker:** local links are always followed.
 /// Source: docker/cli `cli/command/container/cp.go`; moby/go-archive `copy.go`.
 package enum ContainerCopyCommand {
   package static let command = CLICommand(
@@ -37,7 +37,8 @@ package enum ContainerCopyCommand {
       throw CLIError("\(call.arguments[0].isEmpty ? "source" : "destination") can not be empty")
     }
     switch (source.container, target.container) {
-    case (let container?, nil): try copyFromContainer(container, path: source.path, to: target.path, invocation: call)
+    case (let container?, nil):
+      try copyFromContainer(container, path: source.path, to: target.path, invocation: call)
     case (nil, let container?):
       try copyIntoContainer(localPath: source.path, container: container, targetPath: target.path, invocation: call)
     case (nil, nil): throw CLIError("must specify at least one container source")
@@ -80,8 +81,15 @@ package enum ContainerCopyCommand {
         throw CLIError("invalid output path: directory \(folder.goQuoted) does not exist")
       }
     }
-    let stream = try invocation.session.daemonClient().openStream(
-      method: "GET", path: "/containers/\(pathEscaped(container))/archive", query: ["path": path])
+    let engine = invocation.session.daemonClient()
+    let resource = "/containers/\(pathEscaped(container))/archive"
+    var source = path
+    if invocation.flags.boolValue("follow-link"),
+      let link = (try? engine.fetchFileStatus(apiPath: resource, filePath: path))?["linkTarget"].string, !link.isEmpty
+    {
+      source = link.hasPrefix("/") ? link : parentFolder(path) + "/" + link
+    }
+    let stream = try engine.openStream(method: "GET", path: resource, query: ["path": source])
     defer { stream.close() }
     var bytes: [UInt8] = []
     while let more = stream.read() {
@@ -151,9 +159,9 @@ package enum ContainerCopyCommand {
     let engine = invocation.session.daemonClient()
     let resource = "/containers/\(pathEscaped(container))/archive"
     var destination = DestinationPathStatus(path: target)
-    if let mode = try? engine.fetchFileModeInContainer(apiPath: resource, filePath: target) {
+    if let status = try? engine.fetchFileStatus(apiPath: resource, filePath: target) {
       destination.isThere = true
-      destination.isFolder = mode & 1 << 31 != 0
+      destination.isFolder = (status["mode"].int ?? 0) & 1 << 31 != 0
     }
     var bytes: [UInt8]
     var folder = target
@@ -174,8 +182,9 @@ package enum ContainerCopyCommand {
       try archive.addLocalPath(cleanPath(source), as: name, from: host)
       bytes = archive.bytes
     }
-    try engine.send(
-      method: "PUT", path: resource, query: ["noOverwriteDirNonDir": "true", "path": folder], bytes: bytes)
+    var query: URLQueryParameters = ["noOverwriteDirNonDir": "true", "path": folder]
+    if invocation.flags.boolValue("archive") { query["copyUIDGID"] = "true" }
+    try engine.send(method: "PUT", path: resource, query: query, bytes: bytes)
     if path != "-" {
       printCopySummary(byteCount: bytes.count, messageSuffix: "to \(container):\(target)", invocation: invocation)
     }
@@ -198,11 +207,11 @@ package enum ContainerCopyCommand {
 }
 
 extension DaemonClient {
-  /// Returns the mode of a path in a container, as Go `os.FileMode` bits.
-  fileprivate func fetchFileModeInContainer(apiPath resource: String, filePath path: String) throws(CLIError) -> Int64 {
+  /// Returns the status of a path in a container, whose `mode` has Go `os.FileMode` bits.
+  fileprivate func fetchFileStatus(apiPath resource: String, filePath path: String) throws(CLIError) -> JSON {
     let answer = try send(method: "HEAD", path: resource, query: ["path": path])
     let stat = Base64.decode(answer.header("X-Docker-Container-Path-Stat") ?? "") ?? []
-    return (try? JSON.parse(stat))?["mode"].int ?? 0
+    return (try? JSON.parse(stat)) ?? .null
   }
 }
 

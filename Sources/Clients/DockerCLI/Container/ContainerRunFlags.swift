@@ -14,7 +14,8 @@ enum ContainerRunFlags {
     CLIOption(
       "blkio-weight", nil, .uint16, shows: "0",
       "Block IO (relative weight), between 10 and 1000, or 0 to disable"),
-    CLIOption("blkio-weight-device", nil, .list, shows: "[]", "Block IO weight (relative device weight)"),
+    CLIOption("blkio-weight-device", nil, .list, shows: "[]", "Block IO weight (relative device weight)")
+      .markingUnimplemented(),
     CLIOption("cap-add", nil, .list, "Add Linux capabilities"),
     CLIOption("cap-drop", nil, .list, "Drop Linux capabilities"),
     CLIOption("cgroup-parent", nil, "Optional parent cgroup for the container"),
@@ -28,8 +29,8 @@ enum ContainerRunFlags {
                  default-cgroupns-mode option on the daemon (default)
       """),
     CLIOption("cidfile", nil, "Write the container ID to the file"),
-    CLIOption("cpu-count", nil, .int, hidden: true, "CPU count (Windows only)"),
-    CLIOption("cpu-percent", nil, .int, hidden: true, "CPU percent (Windows only)"),
+    CLIOption("cpu-count", nil, .int, hidden: true, "CPU count (Windows only)").markingUnimplemented(),
+    CLIOption("cpu-percent", nil, .int, hidden: true, "CPU percent (Windows only)").markingUnimplemented(),
     CLIOption("cpu-period", nil, .int, "Limit CPU CFS (Completely Fair Scheduler) period"),
     CLIOption("cpu-quota", nil, .int, "Limit CPU CFS (Completely Fair Scheduler) quota"),
     CLIOption("cpu-rt-period", nil, .int, "Limit CPU real-time period in microseconds"),
@@ -40,11 +41,15 @@ enum ContainerRunFlags {
     CLIOption("cpuset-mems", nil, "MEMs in which to allow execution (0-3, 0,1)"),
     CLIOption("device", nil, .list, "Add a host device to the container"),
     CLIOption("device-cgroup-rule", nil, .list, "Add a rule to the cgroup allowed devices list"),
-    CLIOption("device-read-bps", nil, .list, shows: "[]", "Limit read rate (bytes per second) from a device"),
-    CLIOption("device-read-iops", nil, .list, shows: "[]", "Limit read rate (IO per second) from a device"),
-    CLIOption("device-write-bps", nil, .list, shows: "[]", "Limit write rate (bytes per second) to a device"),
-    CLIOption("device-write-iops", nil, .list, shows: "[]", "Limit write rate (IO per second) to a device"),
-    CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
+    CLIOption("device-read-bps", nil, .list, shows: "[]", "Limit read rate (bytes per second) from a device")
+      .markingUnimplemented(),
+    CLIOption("device-read-iops", nil, .list, shows: "[]", "Limit read rate (IO per second) from a device")
+      .markingUnimplemented(),
+    CLIOption("device-write-bps", nil, .list, shows: "[]", "Limit write rate (bytes per second) to a device")
+      .markingUnimplemented(),
+    CLIOption("device-write-iops", nil, .list, shows: "[]", "Limit write rate (IO per second) to a device")
+      .markingUnimplemented(),
+    CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification").markingUnimplemented(),
     CLIOption("dns", nil, .addresses, "Set custom DNS servers"),
     CLIOption("dns-option", nil, .list, "Set DNS options"),
     CLIOption("dns-search", nil, .list, "Set custom DNS search domains"),
@@ -53,7 +58,8 @@ enum ContainerRunFlags {
     CLIOption("env", "e", .variables, "Set environment variables"),
     CLIOption("env-file", nil, .list, "Read in a file of environment variables"),
     CLIOption("expose", nil, .list, "Expose a port or a range of ports"),
-    CLIOption("gpus", nil, .gpus, "GPU devices to add to the container ('all' to pass all GPUs)"),
+    CLIOption("gpus", nil, .gpus, "GPU devices to add to the container ('all' to pass all GPUs)")
+      .markingUnimplemented(),
     CLIOption("group-add", nil, .list, "Add additional groups to join"),
     CLIOption("health-cmd", nil, "Command to run to check health"),
     CLIOption("health-interval", nil, .duration, shows: "0s", "Time between running the check (ms|s|m|h)"),
@@ -70,8 +76,10 @@ enum ContainerRunFlags {
     CLIOption("interactive", "i", .bool, "Keep STDIN open even if not attached"),
     CLIOption(
       "io-maxbandwidth", nil, .bytes, hidden: true,
-      "Maximum IO bandwidth limit for the system drive (Windows only)"),
-    CLIOption("io-maxiops", nil, .uint, hidden: true, "Maximum IOps limit for the system drive (Windows only)"),
+      "Maximum IO bandwidth limit for the system drive (Windows only)"
+    ).markingUnimplemented(),
+    CLIOption("io-maxiops", nil, .uint, hidden: true, "Maximum IOps limit for the system drive (Windows only)")
+      .markingUnimplemented(),
     CLIOption("ip", nil, "IPv4 address (e.g., 172.30.100.104)"),
     CLIOption("ip6", nil, "IPv6 address (e.g., 2001:db8::33)"),
     CLIOption("ipc", nil, "IPC mode to use"),
@@ -121,7 +129,7 @@ enum ContainerRunFlags {
     CLIOption("tmpfs", nil, .list, "Mount a tmpfs directory"),
     CLIOption("tty", "t", .bool, "Allocate a pseudo-TTY"),
     CLIOption("ulimit", nil, .ulimit, shows: "[]", "Ulimit options"),
-    CLIOption("use-api-socket", nil, .bool, "Bind mount Docker API socket and required auth"),
+    CLIOption("use-api-socket", nil, .bool, "Bind mount Docker API socket and required auth").markingUnimplemented(),
     CLIOption("user", "u", "Username or UID (format: <name|uid>[:<group|gid>])"),
     CLIOption("userns", nil, "User namespace to use"),
     CLIOption("uts", nil, "UTS namespace to use"),

@@ -3,8 +3,8 @@ import SimBase
 
 /// The built-in `curl` for sending Engine API requests to a Docker engine.
 ///
-/// **Differs from curl:** it connects only to engines, through `--unix-socket PATH` or `http://HOST:2375`. It takes one
-/// URL, shows no progress meter, follows no redirects, and holds the whole body in memory.
+/// **Differs from curl:** it connects only to engines, through `--unix-socket PATH` or `http://HOST:2375`. It
+/// shows no progress meter, follows no redirects, and holds the whole body in memory.
 /// Source: curl 8 `man curl`; `src/tool_operate.c` for exit statuses and messages.
 public enum CurlCommandLine {
   private static let options: [CLIOption] = [
@@ -43,12 +43,15 @@ public enum CurlCommandLine {
   /// Runs a command line, given without the program name, and returns its exit status.
   public static func run(_ arguments: [String], in host: any CLIHost) -> Int32 {
     let parser = CommandLineParser(options: options, endsAtArgument: false, host: host)
-    guard case .parsed(let flags, let urls)? = try? parser.parse(arguments), let url = urls.first else {
+    guard case .parsed(let flags, let urls)? = try? parser.parse(arguments), !urls.isEmpty else {
       host.write(Array("curl: try 'curl --help' or 'curl --manual' for more information\n".utf8), to: .error)
       return 2
     }
+    for name in ["verbose", "max-time"] where flags.isSet(name) {
+      host.write(Array("Warning: --\(name) is not modelled for requests to an engine\n".utf8), to: .error)
+    }
     do throws(TransferError) {
-      try performTransfer(url: url, flags: flags, host: host)
+      for url in urls { try performTransfer(url: url, flags: flags, host: host) }
       return 0
     } catch {
       if !flags.boolValue("silent") || flags.boolValue("show-error") {
@@ -96,7 +99,7 @@ public enum CurlCommandLine {
     }
     if method != "HEAD" { output += answer.body }
     let path = flags.stringValue("output")
-    if path.isEmpty {
+    if path.isEmpty || path == "-" {
       host.write(output, to: .output)
     } else if (try? host.writeFile(host.absolutePath(path), contents: output)) == nil {
       throw TransferError(status: 23, text: "Failure writing output to destination")

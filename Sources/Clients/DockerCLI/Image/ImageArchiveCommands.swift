@@ -41,7 +41,8 @@ enum ImageArchiveCommands {
   private static func makePlatformOption(verbInHelpText verb: String) -> CLIOption {
     CLIOption(
       "platform", nil,
-      "\(verb) only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")")
+      "\(verb) only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"
+    ).markingUnimplemented()
   }
 
   private static func runLoad(_ call: CommandInvocation) throws(CLIError) {

@@ -14,7 +14,8 @@ enum ImageHistoryCommand {
       CLIOption("no-trunc", nil, .bool, "Don't truncate output"), SharedCLIFlags.tableFormat,
       CLIOption(
         "platform", nil,
-        "Show history for the given platform. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"),
+        "Show history for the given platform. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"
+      ).markingUnimplemented(),
     ], run: run)
 
   private static let listing = ListCommandFormatter(

@@ -14,7 +14,8 @@ enum ImageInspectCommand {
         If the image or the server is not multi-platform capable, \
         the command will error out if the platform does not match.
         'os[/arch[/variant]]': Explicit platform (eg. linux/amd64)
-        """),
+        """
+      ).markingUnimplemented(),
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
       try InspectOutputPrinter.printObjects(

@@ -12,7 +12,7 @@ package enum ImagePullCommand {
       CLIOption("all-tags", "a", .bool, "Download all tagged images in the repository"),
       CLIOption("quiet", "q", .bool, "Suppress verbose output"),
       CLIOption("platform", nil, "Set platform if server is multi-platform capable"),
-      CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification"),
+      CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification").markingUnimplemented(),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

@@ -17,8 +17,9 @@ enum ImagePushCommand {
         Push a platform-specific manifest as a single-platform image to the registry.
         Image index won't be pushed, meaning that other manifests, including attestations won't be preserved.
         'os[/arch[/variant]]': Explicit platform (eg. linux/amd64)
-        """),
-      CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image signing"),
+        """
+      ).markingUnimplemented(),
+      CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image signing").markingUnimplemented(),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

@@ -12,7 +12,8 @@ enum ImageRemoveCommand {
       CLIOption("no-prune", nil, .bool, "Do not delete untagged parents"),
       CLIOption(
         "platform", nil, .strings,
-        "Remove only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"),
+        "Remove only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"
+      ).markingUnimplemented(),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {

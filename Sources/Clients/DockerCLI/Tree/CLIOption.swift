@@ -43,6 +43,8 @@ package struct CLIOption: Sendable {
   package var deprecation: String?
   /// The API version that came with the flag, if a simulated release lacks it.
   var firstAPIVersion: APIVersion?
+  /// Whether the flag works here. Otherwise the help lists it as the real command does, but using it is an error.
+  private(set) var isImplemented: Bool = true
 
   package init(
     _ name: String, _ short: Character?, _ kind: ValueKind, default initial: String = "",
@@ -75,6 +77,13 @@ package struct CLIOption: Sendable {
   func since(apiVersion: String) -> CLIOption {
     var option = self
     option.firstAPIVersion = APIVersion(apiVersion)
+    return option
+  }
+
+  /// Returns a copy of this flag that is refused unless it is given its default value.
+  package func markingUnimplemented() -> CLIOption {
+    var option = self
+    option.isImplemented = false
     return option
   }
 

@@ -129,6 +129,9 @@ package struct CommandLineParser {
     } catch {
       throw FlagError("invalid argument \(value.goQuoted) for \"\(option.title)\" flag: \(error.reason)")
     }
+    if !option.isImplemented, value != (option.defaultValue.isEmpty ? "false" : option.defaultValue) {
+      throw FlagError("--\(option.name) is not modelled by swarmlab's built-in client; leave it out")
+    }
     flags.addValue(value, for: option)
   }
 }

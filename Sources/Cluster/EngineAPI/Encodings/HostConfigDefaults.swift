@@ -31,8 +31,8 @@ extension JSONWriter {
     writeUnlessEmpty("Annotations", host.displayOnly.annotations)
     writeNonEmptyArrayOrNull("CapAdd", strings: host.capAdd)
     writeNonEmptyArrayOrNull("CapDrop", strings: host.capDrop)
-    // Simulated machines use cgroup v1.
-    field("CgroupnsMode", host.cgroupnsMode.isEmpty ? "host" : host.cgroupnsMode)
+    // Simulated machines use cgroup v2.
+    field("CgroupnsMode", host.cgroupnsMode.isEmpty ? "private" : host.cgroupnsMode)
     writeNullableArray("Dns", strings: host.dns)
     writeNullableArray("DnsOptions", strings: host.dnsOptions)
     writeNullableArray("DnsSearch", strings: host.dnsSearch)

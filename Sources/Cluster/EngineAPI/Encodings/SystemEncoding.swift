@@ -8,7 +8,7 @@ import SwarmNode
 /// The data of `GET /info`: an engine's state and its swarm membership.
 ///
 /// **Differs from Docker:** machine-dependent values (supported limits, storage driver, security options) are those of
-/// a Linux host with cgroup v1, whatever machine the lab runs on.
+/// a Linux host with cgroup v2, whatever machine the lab runs on.
 ///
 /// Source: moby/moby `api/types/system/info.go`, `daemon/info.go`, `api/server/router/system/system_routes.go`.
 public struct DockerInfoResponse: Sendable, Equatable {
@@ -28,13 +28,8 @@ public struct DockerInfoResponse: Sendable, Equatable {
   public var cpus = 1
   /// The machine's total memory in bytes.
   public var memory: Int64 = 0
-  /// The machine's CPU architecture, such as `x86_64` or `aarch64`.
-  public var architecture = "x86_64"
   /// The engine's labels.
   public var labels: [String] = []
-  /// The address of the lab's registry. That registry stands in for Docker Hub, so `docker info` lists it as a registry
-  /// mirror.
-  public var registry = ""
   /// The resources other than CPU and memory that tasks can reserve.
   public var genericResources: [GenericResource] = []
   /// The available volume drivers.
@@ -141,42 +136,6 @@ extension SimulatedAPIResponse {
       body: isHead ? DatePlaceholderBuffer() : DatePlaceholderBuffer("OK"))
   }
 
-  /// Returns the `GET /version` response. `architecture` is Go's name for it: `amd64`.
-  public static func versionResponse(architecture: String = "amd64") -> SimulatedAPIResponse {
-    .jsonResponse { writer in
-      writer.object { writer in
-        writer.object("Platform") { $0.field("Name", "Docker Engine - Community") }
-        writer.field("Components") { writer in
-          writer.array { writer in
-            writer.writeVersionComponent(name: "Engine", version: DockerReleaseConstants.version) {
-              $0.writeEngineVersionDetails(architecture: architecture)
-            }
-            writer.writeVersionComponent(name: "containerd", version: DockerReleaseConstants.containerd.version) {
-              writer in
-              writer.field("GitCommit", DockerReleaseConstants.containerd.commit)
-            }
-            writer.writeVersionComponent(name: "runc", version: DockerReleaseConstants.runc.version) {
-              $0.field("GitCommit", DockerReleaseConstants.runc.commit)
-            }
-            writer.writeVersionComponent(name: "docker-init", version: DockerReleaseConstants.dockerInit.version) {
-              writer in
-              writer.field("GitCommit", DockerReleaseConstants.dockerInit.commit)
-            }
-          }
-        }
-        writer.field("Version", DockerReleaseConstants.version)
-        writer.field("ApiVersion", APIVersion.newest.description)
-        writer.field("MinAPIVersion", APIVersion.oldest.description)
-        writer.field("GitCommit", DockerReleaseConstants.commit)
-        writer.field("GoVersion", DockerReleaseConstants.goVersion)
-        writer.field("Os", "linux")
-        writer.field("Arch", architecture)
-        writer.field("KernelVersion", DockerReleaseConstants.kernelVersion)
-        writer.field("BuildTime", DockerReleaseConstants.buildTime)
-      }
-    }
-  }
-
   /// Returns the `GET /info` response. Before API 1.50, the JSON keys are sorted. Docker adds legacy fields for those
   /// versions by converting the response to a Go map, whose keys Go sorts.
   public static func infoResponse(_ info: DockerInfoResponse, for version: APIVersion = .newest) -> SimulatedAPIResponse
@@ -186,28 +145,6 @@ extension SimulatedAPIResponse {
 }
 
 extension JSONWriter {
-  fileprivate mutating func writeVersionComponent(
-    name: String, version: String, details: (inout JSONWriter) -> Void
-  ) {
-    object { writer in
-      writer.field("Name", name)
-      writer.field("Version", version)
-      writer.object("Details", details)
-    }
-  }
-
-  fileprivate mutating func writeEngineVersionDetails(architecture: String) {
-    field("ApiVersion", APIVersion.newest.description)
-    field("Arch", architecture)
-    field("BuildTime", DockerReleaseConstants.buildTime)
-    field("Experimental", "false")
-    field("GitCommit", DockerReleaseConstants.commit)
-    field("GoVersion", DockerReleaseConstants.goVersion)
-    field("KernelVersion", DockerReleaseConstants.kernelVersion)
-    field("MinAPIVersion", APIVersion.oldest.description)
-    field("Os", "linux")
-  }
-
   fileprivate mutating func writeEngineInfo(_ info: DockerInfoResponse, for version: APIVersion) {
     object { writer in
       writer.field("ID", info.hosted?.id ?? info.id)
@@ -216,7 +153,7 @@ extension JSONWriter {
       writer.field("ContainersPaused", info.containersPaused)
       writer.field("ContainersStopped", info.containersStopped)
       writer.field("Images", info.images)
-      writer.writeStorageDriverInfo()
+      writer.writeStorageDriverInfo(of: info.daemon)
       writer.object("Plugins") { writer in
         writer.field("Volume", info.volumeDrivers)
         writer.field("Network", ReportedDockerVersion.networkDrivers)
@@ -226,15 +163,15 @@ extension JSONWriter {
       writer.writeKernelFeatures(for: version, isDebugEnabled: info.daemon.settings.isFlagEnabled("debug"))
       writer.field("SystemTime", info.now)
       writer.field("LoggingDriver", info.daemon.logDriver)
-      writer.field("CgroupDriver", "cgroupfs")
-      writer.field("CgroupVersion", "1")
+      writer.field("CgroupDriver", "systemd")
+      writer.field("CgroupVersion", "2")
       writer.field("NEventsListener", info.eventListeners)
       writer.field("KernelVersion", DockerReleaseConstants.kernelVersion)
       writer.field("OperatingSystem", "Debian GNU/Linux 13 (trixie)")
       writer.field("OSVersion", "13")
       writer.field("OSType", "linux")
-      writer.field("Architecture", info.architecture)
-      writer.writeRegistryConfig(mirrorAddress: info.registry, for: version)
+      writer.field("Architecture", info.daemon.architecture.kernelName)
+      writer.writeRegistryConfig(of: info.daemon, for: version)
       writer.field("NCPU", info.cpus)
       writer.field("MemTotal", info.memory)
       if info.genericResources.isEmpty {
@@ -247,11 +184,11 @@ extension JSONWriter {
       writer.field("Name", info.name)
       writer.field("Labels", info.labels)
       writer.field("ExperimentalBuild", info.daemon.settings.isFlagEnabled("experimental"))
-      writer.field("ServerVersion", DockerReleaseConstants.version)
-      writer.writeContainerRuntimes(for: version)
+      writer.field("ServerVersion", info.daemon.engineVersion.release.number)
+      writer.writeContainerRuntimes(of: info.daemon, for: version)
       writer.object("Swarm") { $0.writeSwarmInfo(info.swarm) }
       writer.field("LiveRestoreEnabled", info.daemon.restoresLive)
-      writer.writeRuntimeAndSecurityInfo(for: version)
+      writer.writeRuntimeAndSecurityInfo(of: info.daemon, for: version)
       if info.swarm.warnings.isEmpty {
         writer.writeNullField("Warnings")
       } else {
@@ -260,43 +197,51 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeStorageDriverInfo() {
-    field("Driver", "overlay2")
+  private mutating func writeStorageDriverInfo(of daemon: DaemonFlags) {
+    field("Driver", daemon.usesContainerdImageStore ? "overlayfs" : "overlay2")
     field("DriverStatus") { writer in
-      let rows = [
+      let overlay2Rows = [
         ["Backing Filesystem", "extfs"], ["Supports d_type", "true"], ["Using metacopy", "false"],
         ["Native Overlay Diff", "true"], ["userxattr", "false"],
       ]
+      let rows = daemon.usesContainerdImageStore ? [["driver-type", "io.containerd.snapshotter.v1"]] : overlay2Rows
       writer.array(rows) { writer, row in writer.array(row) { $0.writeString($1) } }
     }
   }
 
   private mutating func writeKernelFeatures(for version: APIVersion, isDebugEnabled isDebugging: Bool) {
     let abilities: [StaticString] = [
-      "MemoryLimit", "SwapLimit", "KernelMemoryTCP", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
+      "MemoryLimit", "SwapLimit", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
       "IPv4Forwarding",
     ]
     for key in abilities { field(key, true) }
-    if version < APIVersion("1.42") { field("KernelMemory", true) }
     if version < APIVersion("1.50") {
       field("BridgeNfIptables", false)
       field("BridgeNfIp6tables", false)
     }
     field("Debug", isDebugging)
     field("NFd", 24)
-    field("OomKillDisable", true)
+    field("OomKillDisable", false)
     field("NGoroutines", 48)
   }
 
-  private mutating func writeRegistryConfig(mirrorAddress registry: String, for version: APIVersion) {
-    let mirrors = registry.isEmpty ? [] : ["http://\(registry)/"]
+  /// Writes the registries that the daemon's options name. Source: moby/moby `registry/config.go`.
+  private mutating func writeRegistryConfig(of daemon: DaemonFlags, for version: APIVersion) {
+    let mirrors = daemon.settings.allValues(ofOption: "registry-mirror").map { $0.hasSuffix("/") ? $0 : $0 + "/" }
+    let insecure = daemon.settings.allValues(ofOption: "insecure-registry").map {
+      String($0.trimmingPrefix("http://").trimmingPrefix("https://"))
+    }
+    let subnets = insecure.filter { $0.contains("/") }
+    let hosts = Set(insecure + ["docker.io"]).subtracting(subnets).sorted()
     field("IndexServerAddress", "https://index.docker.io/v1/")
     object("RegistryConfig") { writer in
       writer.object("IndexConfigs") { writer in
-        if !registry.isEmpty { writer.writeRegistryIndex(registry, mirrors: [], isOfficial: false) }
-        writer.writeRegistryIndex("docker.io", mirrors: mirrors, isOfficial: true)
+        for host in hosts {
+          let isOfficial = host == "docker.io"
+          writer.writeRegistryIndex(host, mirrors: isOfficial ? mirrors : [], isOfficial: isOfficial)
+        }
       }
-      writer.field("InsecureRegistryCIDRs", ["::1/128", "127.0.0.0/8"])
+      writer.field("InsecureRegistryCIDRs", subnets + ["::1/128", "127.0.0.0/8"])
       if mirrors.isEmpty { writer.writeNullField("Mirrors") } else { writer.field("Mirrors", mirrors) }
       if version < APIVersion("1.47") {
         writer.writeNullField("AllowNondistributableArtifactsCIDRs")
@@ -316,13 +261,14 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeContainerRuntimes(for version: APIVersion) {
+  private mutating func writeContainerRuntimes(of daemon: DaemonFlags, for version: APIVersion) {
+    let features = DockerReleaseConstants.runtimeFeatures[daemon.engineVersion] ?? ""
     object("Runtimes") { writer in
       for key in ["io.containerd.runc.v2", "runc"] as [StaticString] {
         writer.object(key) { writer in
           writer.field("path", "runc")
           if version >= APIVersion("1.44") {
-            writer.field("status", ["org.opencontainers.runtime-spec.features": DockerReleaseConstants.runtimeFeatures])
+            writer.field("status", ["org.opencontainers.runtime-spec.features": features])
           }
         }
       }
@@ -337,14 +283,16 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeRuntimeAndSecurityInfo(for version: APIVersion) {
+  private mutating func writeRuntimeAndSecurityInfo(of daemon: DaemonFlags, for version: APIVersion) {
     field("Isolation", "")
     field("InitBinary", "docker-init")
-    writeGitCommitField("ContainerdCommit", commitID: DockerReleaseConstants.containerd.commit, for: version)
-    writeGitCommitField("RuncCommit", commitID: DockerReleaseConstants.runc.commit, for: version)
+    writeGitCommitField("ContainerdCommit", commitID: "", for: version)
+    writeGitCommitField("RuncCommit", commitID: daemon.engineVersion.release.runcCommit, for: version)
     writeGitCommitField("InitCommit", commitID: DockerReleaseConstants.dockerInit.commit, for: version)
-    field("SecurityOptions", [version < APIVersion("1.25") ? "seccomp" : "name=seccomp,profile=builtin"])
-    if version >= APIVersion("1.49") { object("FirewallBackend") { $0.field("Driver", "iptables") } }
+    field(
+      "SecurityOptions",
+      version < APIVersion("1.25") ? ["seccomp", "cgroupns"] : ["name=seccomp,profile=builtin", "name=cgroupns"])
+    if version >= APIVersion("1.49") { object("FirewallBackend") { $0.field("Driver", daemon.firewallBackend) } }
     field("CDISpecDirs", ["/etc/cdi", "/var/run/cdi"])
     if version < APIVersion("1.46") { return }
     object("Containerd") { writer in

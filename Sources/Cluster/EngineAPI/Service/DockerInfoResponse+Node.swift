@@ -16,7 +16,6 @@ extension DockerInfoResponse {
     name = node.hostname
     daemon = node.engine.config.daemon
     volumeDrivers = node.engine.volumeDrivers
-    if hosted == nil, let ip = IPv4Address(node.ip) { registry = "\(IPv4Address(raw: ip.raw & 0xFFFF_FF00 | 1)):5000" }
     let containers = node.engine.containers
     containersRunning = containers.count { $0.state.status == .running }
     containersPaused = containers.count { $0.state.status == .paused }

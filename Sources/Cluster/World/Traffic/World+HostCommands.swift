@@ -105,8 +105,10 @@ extension World {
   private func programEnvironment(at origin: TrafficOrigin) -> ProgramEnvironment {
     switch origin {
     case .container(let host, _), .node(let host):
-      ProgramEnvironment(hostname: self[host].hostname, addresses: [address(of: host)], nameserver: .loopback)
-    case .outside: ProgramEnvironment(hostname: "laptop", addresses: [World.outsideAddress], nameserver: .loopback)
+      ProgramEnvironment(
+        hostname: self[host].hostname, addresses: [address(of: host)], nameserver: IPv4Address(8, 8, 8, 8))
+    case .outside:
+      ProgramEnvironment(hostname: "laptop", addresses: [World.outsideAddress], nameserver: IPv4Address(8, 8, 8, 8))
     }
   }
 

@@ -286,5 +286,7 @@ extension CommandLocation {
 
   private static let common: [String] = ["clear", "docker", "docker-compose", "hostname", "swarmlab"] + NetTool.names
   private static let laptopPrograms: [String] = common + ["docker-machine"]
-  private static let nodePrograms: [String] = Set(common + ImagePersonaLibrary.nodePrograms).sorted()
+  /// These applets read `/proc`, which only the node's container has.
+  private static let hardwarePrograms: [String] = ["arch", "nproc", "uname"]
+  private static let nodePrograms: [String] = Set(common + hardwarePrograms + ImagePersonaLibrary.nodePrograms).sorted()
 }

@@ -29,7 +29,7 @@ struct ParsedNodeExecCommand {
       switch word {
       case "-e", "--env": environment.append(rest.popFirst() ?? "")
       case "-w", "--workdir": directory = rest.popFirst()
-      case "-u", "--user", "--env-file", "--detach-keys": _ = rest.popFirst()
+      case "-u", "--user": if !["root", "0"].contains(rest.popFirst()) { return nil }
       case "-i", "-it", "-ti", "--interactive": takesInput = true
       case "-t", "--tty", "--privileged": break
       default:
@@ -41,6 +41,8 @@ struct ParsedNodeExecCommand {
       }
     }
     guard let name = rest.popFirst(), !rest.isEmpty else { return nil }
+    // The docker CLI looks up a variable that has no value.
+    guard environment.allSatisfy({ $0.contains("=") }) else { return nil }
     node = name
     command = Array(rest)
   }

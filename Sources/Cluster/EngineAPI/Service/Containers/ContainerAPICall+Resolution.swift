@@ -25,7 +25,7 @@ extension ContainerAPICall {
       return .answer(try .listProcesses(inContainer: name, psArguments: arguments, on: &node, at: now))
     case .changes(let name): return .answer(try .listFileChanges(inContainer: name, on: &node, at: now))
     case .stats(let name, let isStream, let isOneShot):
-      return .operation(ContainerStatsOperation(name, isStream: isStream, isOneShot: isOneShot))
+      return .operation(ContainerStatsOperation(name, isStream: isStream, isOneShot: isOneShot, version: version))
     case .start(let name): return .operation(ContainerLifecycleOperation(.start, name))
     case .stop(let name, let signal, let seconds):
       return .operation(ContainerLifecycleOperation(.stop(signal: signal, seconds: seconds), name))

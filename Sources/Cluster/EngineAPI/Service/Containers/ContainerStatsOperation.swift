@@ -13,11 +13,13 @@ struct ContainerStatsOperation: PendingAPIOperation {
   private let name: String
   private let isStream: Bool
   private let isOneShot: Bool
+  private let version: APIVersion
   private var container: ContainerID?
   private var previous: (at: Instant, stats: ContainerStats)?
   private(set) var nextDeadline: Instant?
 
-  init(_ name: String, isStream: Bool, isOneShot: Bool) {
+  init(_ name: String, isStream: Bool, isOneShot: Bool, version: APIVersion) {
+    self.version = version
     self.name = name
     self.isStream = isStream
     self.isOneShot = isOneShot
@@ -32,8 +34,9 @@ struct ContainerStatsOperation: PendingAPIOperation {
       let isRunning = known.state.isRunning && known.state.status != .restarting
       if !isStream && (isOneShot || !isRunning) {
         let sample = isRunning ? try? node.engine.stats(of: .id(known.id), at: context.now) : nil
-        let view = ContainerStatsSample(name: isRunning ? nil : known, at: context.now, now: sample, before: nil)
-        context.respond(.jsonResponse { $0.writeStats(view) })
+        let view = ContainerStatsSample(
+          name: isRunning ? nil : known, at: context.now, now: sample, before: nil, cpus: node.engine.config.cpus)
+        context.respond(.jsonResponse { $0.writeStats(view, for: version) })
         return
       }
       container = known.id
@@ -62,7 +65,9 @@ struct ContainerStatsOperation: PendingAPIOperation {
     let sample = isRunning ? try? node.engine.stats(of: .id(container), at: context.now) : nil
     if isStream || previous != nil {
       var writer = JSONWriter()
-      writer.writeStats(ContainerStatsSample(name: known, at: context.now, now: sample, before: previous))
+      writer.writeStats(
+        ContainerStatsSample(
+          name: known, at: context.now, now: sample, before: previous, cpus: node.engine.config.cpus), for: version)
       context.sendBody(writer.line)
       if !isStream { return context.finishStream() }
     }
@@ -82,16 +87,19 @@ struct ContainerStatsSample {
   let now: ContainerStats?
   /// The previous sample.
   let before: (at: Instant, stats: ContainerStats)?
+  /// The number of the machine's processors.
+  let cpus: Int
 }
 
 extension JSONWriter {
-  /// Writes a stats sample, with cgroup v1 memory fields. Source: moby/moby `api/types/container/stats.go`.
-  mutating func writeStats(_ view: ContainerStatsSample) {
+  /// Writes a stats sample, with cgroup v2 memory fields. Source: moby/moby `api/types/container/stats.go`.
+  mutating func writeStats(_ view: ContainerStatsSample, for version: APIVersion) {
     object { writer in
       if let container = view.name {
         writer.field("name", "/" + container.name)
         writer.field("id", container.id.description)
       }
+      if version.isAtLeast(minor: 52) { writer.field("os_type", "linux") }
       writer.writeDateOrZeroTime("read", view.now == nil ? nil : view.at)
       writer.writeDateOrZeroTime("preread", view.before?.at)
       writer.object("pids_stats") { $0.writeUnlessZero("current", Int64(view.now?.processes ?? 0)) }
@@ -102,8 +110,8 @@ extension JSONWriter {
       }
       writer.field("num_procs", 0)
       writer.object("storage_stats") { _ in }
-      writer.object("cpu_stats") { $0.writeCPUStats(view.now) }
-      writer.object("precpu_stats") { $0.writeCPUStats(view.before?.stats) }
+      writer.object("cpu_stats") { $0.writeCPUStats(view.now, cpus: view.cpus) }
+      writer.object("precpu_stats") { $0.writeCPUStats(view.before?.stats, cpus: view.cpus) }
       writer.object("memory_stats") { if let stats = view.now { $0.writeMemoryStats(stats) } }
       guard let interfaces = view.now?.interfaces, !interfaces.isEmpty else { return }
       writer.object("networks") { writer in
@@ -114,20 +122,17 @@ extension JSONWriter {
     }
   }
 
-  private mutating func writeCPUStats(_ stats: ContainerStats?) {
+  private mutating func writeCPUStats(_ stats: ContainerStats?, cpus: Int) {
     let total = stats?.cpuNanoseconds ?? 0
     object("cpu_usage") { writer in
       writer.field("total_usage", total)
-      if stats != nil {
-        writer.field("percpu_usage") { $0.array([total / 3, total - total / 3]) { $0.writeInt(Int64($1)) } }
-      }
       // The kernel counts these in hundredths of a second.
       writer.field("usage_in_kernelmode", total / 3 / 10_000_000 * 10_000_000)
       writer.field("usage_in_usermode", total / 2 / 10_000_000 * 10_000_000)
     }
     if let stats {
       field("system_cpu_usage", stats.systemNanoseconds)
-      field("online_cpus", 2)
+      field("online_cpus", cpus)
     }
     object("throttling_data") { writer in
       for key in ContainerStatsJSONKeys.throttling { writer.field(key, 0) }
@@ -136,18 +141,14 @@ extension JSONWriter {
 
   private mutating func writeMemoryStats(_ stats: ContainerStats) {
     field("usage", stats.memory)
-    field("max_usage", stats.memoryPeak)
     object("stats") { writer in
       let cache = stats.memory / 10
       let resident = stats.memory - cache
       for key in ContainerStatsJSONKeys.memory {
         switch key.description {
-        case "hierarchical_memory_limit", "hierarchical_memsw_limit": writer.field(key, 9_223_372_036_854_771_712)
-        case "cache", "total_cache", "active_file", "total_active_file": writer.field(key, cache)
-        case "rss", "total_rss", "inactive_anon", "total_inactive_anon": writer.field(key, resident)
-        case "pgfault", "total_pgfault": writer.field(key, 1_400 + stats.memory / 4_096)
-        case "pgpgin", "total_pgpgin": writer.field(key, 1_000 + stats.memory / 4_096)
-        case "pgpgout", "total_pgpgout": writer.field(key, 1_000)
+        case "file", "active_file": writer.field(key, cache)
+        case "anon", "active_anon": writer.field(key, resident)
+        case "pgfault": writer.field(key, 1_400 + stats.memory / 4_096)
         default: writer.field(key, 0)
         }
       }
@@ -174,10 +175,10 @@ private enum ContainerStatsJSONKeys {
   ]
   static let throttling: [StaticString] = ["periods", "throttled_periods", "throttled_time"]
   static let memory: [StaticString] = [
-    "active_anon", "active_file", "cache", "dirty", "hierarchical_memory_limit", "hierarchical_memsw_limit",
-    "inactive_anon", "inactive_file", "mapped_file", "pgfault", "pgmajfault", "pgpgin", "pgpgout", "rss", "rss_huge",
-    "total_active_anon", "total_active_file", "total_cache", "total_dirty", "total_inactive_anon",
-    "total_inactive_file", "total_mapped_file", "total_pgfault", "total_pgmajfault", "total_pgpgin", "total_pgpgout",
-    "total_rss", "total_rss_huge", "total_unevictable", "total_writeback", "unevictable", "writeback",
+    "active_anon", "active_file", "anon", "anon_thp", "file", "file_dirty", "file_mapped", "file_writeback",
+    "inactive_anon", "inactive_file", "kernel_stack", "pgactivate", "pgdeactivate", "pgfault", "pglazyfree",
+    "pglazyfreed", "pgmajfault", "pgrefill", "pgscan", "pgsteal", "shmem", "slab", "slab_reclaimable",
+    "slab_unreclaimable", "sock", "thp_collapse_alloc", "thp_fault_alloc", "unevictable", "workingset_activate",
+    "workingset_nodereclaim", "workingset_refault",
   ]
 }
