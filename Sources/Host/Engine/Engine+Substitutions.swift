@@ -64,7 +64,7 @@ extension Engine {
     memory.running.update(containerNumber) { run in
       if !run.substitutions.notes.contains(note) { run.substitutions.notes.append(note) }
     }
-    var text = "swarmlab: the lab cannot run \(name), so this step is skipped\n"
+    var text = Persona.skippedStepMessage(tool: name) + "\n"
     var files = checkOutFiles(of: containerNumber, at: now)
     do { _ = try SimulatedPackageManager.run(command.arguments, on: &files, at: now) } catch {
       text += "swarmlab: its packages cannot be recorded: \(error.message)\n"

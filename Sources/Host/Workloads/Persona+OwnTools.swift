@@ -23,6 +23,10 @@ extension Persona {
       || commandLine.dropFirst().starts(with: ["-m", "pip"]) || isListedToolOfUnknownImage(name)
   }
 
+  public static func skippedStepMessage(tool: String) -> String {
+    "swarmlab: the lab cannot run \(tool), so this step is skipped"
+  }
+
   static func isFiniteAction(_ commandLine: [String]) -> Bool {
     commandLine.count > 1 && ImageTools.finiteActions.contains(commandLine[1])
   }

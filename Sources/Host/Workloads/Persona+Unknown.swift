@@ -61,7 +61,10 @@ extension Persona {
   >? {
     guard let script = scriptArgument(in: command.arguments) else { return nil }
     let path = FileTree.absolutePath(script, from: command.directory)
-    if !isMain, files.exists(path) { return Shared(SimulatedProgram(ending: .exit(0), onStop: .none)) }
+    if !isMain, files.exists(path) {
+      let note = Self.skippedStepMessage(tool: command.arguments[0])
+      return Shared(SimulatedProgram(prologue: [.writeError(note)], ending: .exit(0), onStop: .none))
+    }
     return simulatedProgram(forMainScript: path, fileExists: files.exists(path))
   }
 

@@ -75,7 +75,7 @@ package struct StandInImagePlan: Sendable {
       }
       standIns.append(StandInImage(image: image, kind: kind, startup: described ?? startup ?? persona.startup))
       let host = String(reference.domain.prefix { $0 != ":" })
-      if !host.contains(".") || IPv4Address(host) != nil {
+      if spec.captured == nil, !host.contains(".") || IPv4Address(host) != nil {
         catalog.preloaded.append(image)
         assumptions.append("image \(image) is on every node, as its registry is not in the lab")
       }
