@@ -85,14 +85,15 @@ extension OutageAnalyzer {
     let nodes = steady.view.runningNodeNames(of: service.name).joined(separator: ", ")
     let rules = settings(of: service).constraints.joined(separator: "`, `")
     let description = plan.application[service.name]
+    let flag = scenario.isDryRun ? "" : " (--label)"
     let hasLocalState = description.storage == .node || description.isSingleWriter && description.role == .proxy
     let remedy =
       if hasLocalState {
         "Keep the constraint while its files are on that node. It can move only if they are on shared storage."
       } else if plan.application.facts[service.name]?.needsManager == true {
-        "Let more managers meet the constraint (--label). It needs a manager's Docker socket."
+        "Let more managers meet the constraint\(flag). It needs a manager's Docker socket."
       } else {
-        "Remove the constraint, or let more nodes meet it (--label)."
+        "Remove the constraint, or let more nodes meet it\(flag)."
       }
     return makeFinding(
       .pinned, for: service, evidence: "\(service.name) is pinned to \(nodes) by `\(rules)`, and could not move.",

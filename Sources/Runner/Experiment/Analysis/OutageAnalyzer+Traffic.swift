@@ -160,7 +160,9 @@ extension OutageAnalyzer {
     let hit = result.services.first {
       required.contains($0.name) && (!$0.shortages.isEmpty || haveRunningTasksChanged(of: $0))
     }
-    guard let hit, !impact.events.contains(.other) || impact.events.contains(.nodeLoss) else {
+    // A command that closes a port, or scales its service to zero, is itself the cause.
+    let isClosed = scenario.isDryRun && port.endsInOutage && impact.lostNodes.isEmpty
+    guard let hit, !isClosed, !impact.events.contains(.other) || impact.events.contains(.nodeLoss) else {
       let outcome = monitor.losses[index].first?.outcome.description ?? ""
       var cause = ExperimentFinding(
         kind: .directEffect, service: port.service,

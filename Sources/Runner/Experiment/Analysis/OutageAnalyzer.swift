@@ -87,7 +87,7 @@ struct OutageAnalyzer {
     let lost = plan.cluster.nodes.filter { $0.isManager && impact.lostNodes.contains($0.name) }
     let remedy =
       if count < 3 {
-        "Run 3 managers (--managers 3), so that one may fail."
+        "Run 3 managers\(plan.spec.captured == nil ? " (--managers 3)" : ""), so that one may fail."
       } else if impact.zone != nil {
         "Place the managers in three zones, so that no zone has half of them."
       } else {

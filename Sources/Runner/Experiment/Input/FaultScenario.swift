@@ -14,6 +14,8 @@ package struct FaultScenario: Sendable {
     /// Deploys the given stack files, or if nil, forces an update of every service.
     case update(ExperimentSpec.Stack?)
     case command(String)
+    /// Runs the command of a dry run. If it fails, that is a result.
+    case docker(PlannedDockerCommand)
     /// Takes one node down for a minute. It picks a node that holds data, or otherwise the node with the most tasks.
     case temporaryNodeLoss
     /// Drains, reboots and activates each node in turn, waiting for the swarm to settle after each step.
@@ -70,6 +72,8 @@ package struct FaultScenario: Sendable {
   var namesOneNode: Bool = false
   /// The service to try to restore at the end of the run, using the commands that `swarmlab explain` suggests.
   var serviceToRecover: String?
+  /// Whether the result also says which specs and tasks have changed.
+  var isDryRun: Bool = false
 
   /// Whether the scenario causes several failures in a row, as a rolling reboot or a storm of random faults does.
   var isSequence: Bool {

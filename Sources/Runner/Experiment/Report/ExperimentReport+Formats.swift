@@ -18,17 +18,18 @@ extension ExperimentReport {
         ]
       }
     }
-    return [
+    let report: JSON = [
       "verdict": .string(verdict.rawValue), "reasons": .stringArray(conclusion.reasons),
       "seeds": .int(Int64(seeds.count)),
       "scenarios": .array(sections.map(\.json)), "findings": .array(weaknesses.map(\.json)),
       "observations": .array(causes.filter { !$0.finding.kind.isWeakness }.map(\.json)),
       "summary": .stringArray(openingSentences), "notMeasured": .stringArray(unmeasured),
       "assumed": .stringArray(assumptions),
-      "images": .array(realPrograms == nil ? images : []), "imageAdvice": .string(imageAdvice),
+      "images": .array(imageLines.isEmpty ? [] : images), "imageAdvice": .string(imageAdvice),
       "notCovered": .stringArray(gaps),
       "realPrograms": realPrograms?.json ?? [],
     ]
+    return dryRun.map { .object(($0.json.fields ?? []) + (report.fields ?? [])) } ?? report
   }
 
   /// The report as CSV, with a line for each probe and service of each run.
@@ -137,7 +138,7 @@ extension ExperimentReport.ScenarioSection {
 }
 
 extension Percentiles {
-  fileprivate var json: JSON {
+  var json: JSON {
     ["min": .double(min), "median": .double(median), "p95": .double(p95), "max": .double(max)]
   }
 }

@@ -25,21 +25,22 @@ extension ExperimentReport {
         + ApplicationDiagram(of: plan, probeNames: probed, findings: own).svg
     }
     let lists: String = extraLists.map { Self.htmlListSection(title: $0.title, items: $0.lines) }.joined()
+    let kind = dryRun == nil ? "Experiment" : "Plan"
     return """
       <!doctype html>
       <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-      <title>Experiment: \(verdictLine.markupEscaped)</title><style>\(Self.style)</style></head><body>
-      <header class="app-header"><p class="brand">swarmlab <span>Experiment</span></p></header><main>
-      <h1>Will the stack survive?</h1>
-      <div class="verdict code\(verdict.exitCode)\(hasThreshold ? "" : " open")"><strong>\(verdictLine.markupEscaped)</strong>
+      <title>\(kind): \(verdictLine.markupEscaped)</title><style>\(Self.style)</style></head><body>
+      <header class="app-header"><p class="brand">swarmlab <span>\(kind)</span></p></header><main>
+      <h1>\(dryRun?.command.markupEscaped ?? "Will the stack survive?")</h1>
+      <div class="verdict code\(verdict.exitCode)\(hasThreshold || verdict == .failed ? "" : " open")"><strong>\(verdictLine.markupEscaped)</strong>
       \(Self.htmlParagraphs(openingSentences))</div>
-      <h2>The application</h2><div class="card">\(drawings.joined())</div>
+      \(lists)<h2>The application</h2><div class="card">\(drawings.joined())</div>
       <p class="legend">A solid line is needed for every request, and a dashed one is not.</p>
       <h2>Causes, worst first</h2>
       <p class="legend"><i class="up"></i>working <i class="short"></i>fewer replicas <i class="down"></i>down, or losing requests.
       The dots show the outage of each seed.</p>
       \(entries.isEmpty ? "<p>None.</p>" : "<ol>\(entries.joined())</ol>")\(Self.htmlListSection(title: "When a node came back", items: observationLines))
-      \(lists)<h2>Measured</h2><p>\(measuredLine.markupEscaped)</p>\(tableHTML)
+      <h2>Measured</h2><p>\(measuredLine.markupEscaped)</p>\(tableHTML)
       <details><summary>Timelines of all scenarios</summary>\(scenarios.joined(separator: "\n"))</details>
       \(Self.htmlListSection(title: "Why it cannot tell", items: verdict == .cannotTell ? conclusion.reasons : []))\(Self.htmlListSection(title: "Not measured", items: unmeasured))
       \(Self.htmlListSection(title: "Assumed", items: assumptions))\(Self.htmlListSection(title: "Images", items: imageLines + [imageAdvice]))\(Self.htmlListSection(title: "Not covered", items: minorGaps))

@@ -20,6 +20,7 @@ extension ExperimentReport {
 
   var verdictLine: String {
     switch verdict {
+    case .failed where dryRun != nil: conclusion.summary
     case .failed:
       "Failed: \(sections.count { $0.verdict == .failed }) of \(formatCount(sections.count, noun: "scenario")) broke a threshold."
     case .cannotTell: "Cannot tell."
@@ -44,6 +45,7 @@ extension ExperimentReport {
   /// The first sentences of the summary, at most three. They describe the worst failures, or say why the experiment is
   /// inconclusive.
   var openingSentences: [String] {
+    if let dryRun { return dryRun.overview + (dryRun.commandError == nil ? conclusion.reasons : []) }
     var seen: Set<String> = []
     let worst = noticedCauses.map(userImpactMessage).filter { seen.insert($0).inserted }
     let sentences =
@@ -121,6 +123,14 @@ extension ExperimentReport {
       let more = items.count > limit ? ["and \(items.count - limit) more in --format table"] : []
       return items.isEmpty ? [] : wrapLines("\(title): " + (items.prefix(limit) + more).joined(separator: "; ") + ".")
     }
+    let lists = extraLists.map { [$0.title + ":"] + $0.lines.flatMap { wrapLines($0, firstIndent: "- ") } }
+    if let dryRun {
+      let reasons = dryRun.commandError == nil ? conclusion.reasons : []
+      let isTimed = !dryRun.isLab && dryRun.runs.contains { !$0.tasks.isEmpty }
+      var footer = titledParagraph("Not measured", items: unmeasured) + (isTimed ? wrapLines(imageAdvice) : [])
+      footer += [verdictLine] + reasons.flatMap { wrapLines($0, firstIndent: "- ") }
+      return Self.joined([([headline] + dryRun.overview).flatMap { wrapLines($0) }] + lists + [footer])
+    }
     let entries = summaryEntries
     var blocks = [[verdictLine] + openingSentences.flatMap { wrapLines($0) }]
     blocks.append(
@@ -128,9 +138,7 @@ extension ExperimentReport {
         wrapLines(entry.title, firstIndent: "\(index + 1). ", indent: "   ")
           + entry.details.flatMap { wrapLines($0, firstIndent: "   ", indent: "   ") }
       })
-    for list in extraLists {
-      blocks.append([list.title + ":"] + list.lines.flatMap { wrapLines($0, firstIndent: "- ") })
-    }
+    blocks += lists
     var footer = titledParagraph(
       "When a node came back", items: observationLines.map { String($0.dropLast()) }, maxItems: 3)
     footer += wrapLines("Measured: " + measuredLine) + titledParagraph("Not measured", items: unmeasured)
@@ -145,7 +153,11 @@ extension ExperimentReport {
       ? "--describe with --containers real prints the corrected description, and --format table has all figures."
       : "--describe shows what was inferred, --fix FILE writes the remedies, and --format table has all figures."
     blocks.append([worstRun].compactMap { $0 } + wrapLines(next, indent: ""))
-    return (blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n").printable
+    return Self.joined(blocks)
+  }
+
+  private static func joined(_ blocks: [[String]]) -> String {
+    (blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n").printable
   }
 }
 

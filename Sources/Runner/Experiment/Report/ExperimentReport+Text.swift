@@ -38,7 +38,7 @@ extension ExperimentReport {
     "Requests lost and the time to full strength are those of the worst seed. > marks an outage that did not end."
 
   package var text: String {
-    var parts = [headline]
+    var parts = [([headline] + (dryRun?.overview ?? [])).joined(separator: "\n")]
     let table = table
     if table.count > 1 {
       let widths = table[0].indices.map { column in table.map { $0[column].count }.max() ?? 0 }

@@ -105,6 +105,8 @@ package struct ExperimentReport {
   var causes: [AggregatedFinding] = []
   /// What the real programs did; nil unless the experiment ran real containers.
   var realPrograms: RealProgramReport?
+  /// What the planned command changes; nil unless this is the report of `swarmlab plan`.
+  var dryRun: DryRunSummary?
 
   /// Aggregates the results of all seeds into a report. `command` maps a scenario's title and a seed to the command
   /// line that opens that run as a lab.
@@ -175,10 +177,11 @@ package struct ExperimentReport {
   }
 
   /// The titled lists that only some kinds of report have.
-  var extraLists: [(title: String, lines: [String])] { (realPrograms?.sections ?? []).map { ($0.title, $0.lines) } }
+  var extraLists: [(title: String, lines: [String])] { dryRun.map(lists(of:)) ?? (realPrograms?.sections ?? []).map { ($0.title, $0.lines) } }
 
   var assumptions: [String] {
-    mergeLinesAcrossVariants { $0.assumptions.filter { realPrograms?.inapplicableAssumptions.contains($0) != true } }
+    if dryRun?.isLab == true { return [] }
+    return mergeLinesAcrossVariants { $0.assumptions.filter { realPrograms?.inapplicableAssumptions.contains($0) != true } }
   }
 
   /// The lines of the report's "Not covered" section.
@@ -199,20 +202,22 @@ package struct ExperimentReport {
   }
 
   var imageLines: [String] {
-    if realPrograms != nil { return [] }
+    if realPrograms != nil || dryRun?.isLab == true { return [] }
     return mergeLinesAcrossVariants {
       $0.images.standIns.map { "\($0.image): \($0.kind.rawValue), listens \($0.startup.tenths) s after its start" }
     }
   }
 
   var imageAdvice: String {
-    plans[0].isReal || realPrograms != nil
+    if let dryRun { return dryRun.imageAdvice }
+    return plans[0].isReal || realPrograms != nil
       ? "The images were real, and so were their start-up times."
       : "No real program ran. A generic stand-in answers 200 while the services that it needs do. Set start-up times with "
         + "--startup 20s or --startup IMAGE=20s, and see --describe for the rest."
   }
 
   var headline: String {
+    if let dryRun { return "Plan of `\(dryRun.command)` on \(dryRun.source), \(formatCount(seeds.count, noun: "seed"))." }
     let clusters = mergeLinesAcrossVariants {
       ["\(formatCount($0.spec.managers, noun: "manager")) and \(formatCount($0.spec.workers, noun: "worker"))"]
     }
@@ -226,11 +231,12 @@ package struct ExperimentReport {
     var undecided: [String] = []
     for reason in sections.compactMap(\.inconclusiveReason) {
       let sharing = sections.filter { $0.inconclusiveReason == reason }
-      let line = (sharing.count == 1 ? sharing[0].title + ": " : "") + reason
+      let line = (sharing.count == 1 && dryRun == nil ? sharing[0].title + ": " : "") + reason
       if !undecided.contains(line) { undecided.append(line) }
     }
-    let reasons = sections.flatMap { section in section.breaches.map { "\(section.title): \($0)" } } + undecided
+    let reasons = sections.flatMap { section in section.breaches.map { dryRun == nil ? "\(section.title): \($0)" : $0 } } + undecided
     return switch verdict {
+    case .failed where dryRun?.commandError != nil: ("Failed: the command would fail.", reasons)
     case .failed: ("Failed: a threshold was broken.", reasons)
     case .cannotTell: ("Cannot tell.", reasons)
     case .passed where !hasThreshold:
@@ -290,6 +296,10 @@ extension ExperimentReport.ScenarioSection {
         breaches += critical.compactMap(\.breach).filter { seen.insert($0).inserted }.map { ($0, run.seed) }
       }
     }
+    for run in runs {
+      let new = (run.changes?.breaches(of: plan) ?? []).filter { text in !breaches.contains { $0.text == text } }
+      breaches += new.map { ($0, run.seed) }
+    }
     self.init(
       plan: plan, scenario: scenario, title: plan.title(of: scenario), runs: runs, ports: ports, services: services,
       inconclusiveReason: undecided, breachesBySeed: breaches)
@@ -301,7 +311,11 @@ extension ExperimentReport.ScenarioSection {
     -> String?
   {
     if let line = (plan.unmeasured + runs.flatMap(\.unmeasured)).first {
+      if plan.scenarios[0].isDryRun { return line + ". Correct that, or use --ignore" }
       return line + ". Correct that, name the probes in an experiment file, or use --ignore"
+    }
+    if runs.contains(where: { $0.changes?.problems.isEmpty == true && $0.changes?.duration == nil }) {
+      return "the swarm had not settled when a run ended; watch longer with --for"
     }
     if !plan.services.contains(where: { plan.application[$0].isCritical }) { return "users depend on no service" }
     return hasProbes || plan.spec.thresholds.maxOutage != nil

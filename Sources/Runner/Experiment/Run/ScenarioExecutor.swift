@@ -23,6 +23,10 @@ final class ScenarioExecutor {
   private var drained: Set<HostID> = []
   /// The nodes that are drained or affected by a fault, to which the probes must not connect.
   private var victims: Set<HostID> = []
+  /// The nodes that were not ready before the scenario.
+  private let absentNodes: Set<HostID>
+  /// Follows the swarm's specs and tasks; nil unless this is a dry run.
+  private var tracker: SwarmChangeTracker?
   private var firstLeader: HostID?
   /// The time at which the scenario's last step ended. If that step injected a fault with `--for`, this is the time at
   /// which the fault will end.
@@ -55,8 +59,14 @@ final class ScenarioExecutor {
     self.steady = steady
     self.backend = backend
     self.seed = seed
-    monitor = ScenarioMonitor(of: steady, application: plan.application, on: backend)
+    let hosts = backend.firstNodeNames.indices.map { HostID($0) }
+    let absent = plan.spec.captured == nil ? [] : steady.absentNodes(on: backend)
+    absentNodes = absent
+    let observer = hosts.first { !absent.contains($0) } ?? SteadyState.manager
+    monitor = ScenarioMonitor(of: steady, application: plan.application, on: backend, observer: observer)
     firstLeader = monitor.replicaCounts.leader
+    victims = absent
+    if scenario.isDryRun { tracker = firstLeader.flatMap(backend.store(ofLeader:)).map(SwarmChangeTracker.init) }
   }
 
   func run() throws(ExperimentError) -> ScenarioResult {
@@ -64,6 +74,7 @@ final class ScenarioExecutor {
       monitor.stopProbes()
       prompts.close()
     }
+    if scenario.isDryRun, tracker == nil { throw .cannotTell("the swarm has no leader before the command") }
     let steps = scenario.storm?.generateSteps(seed: seed, services: steady.replicas.keys) ?? scenario.steps
     for step in steps {
       try wait(for: step)
@@ -87,6 +98,9 @@ final class ScenarioExecutor {
         plan: plan, scenario: scenario, steady: steady, after: after, result: result, monitor: monitor, impact: impact,
         explain: backend.missingReplicaCauses
       ).findings
+    if let tracker {
+      result.add(tracker.changes(of: plan.application, hasQuorum: after != nil, lostNodes: impact.lostNodes))
+    }
     result.extendOutagesOfServicesWithDataLoss()
     if let service = scenario.serviceToRecover {
       monitor.stopProbes()
@@ -117,12 +131,12 @@ final class ScenarioExecutor {
   private var isOver: Bool {
     if let window { return monitor.elapsed >= window }
     let since = monitor.elapsed - busyUntil
-    if hasOnlyImmediateEffects, since >= Self.stablePeriod,
+    if hasOnlyImmediateEffects, !scenario.isDryRun, since >= Self.stablePeriod,
       monitor.elapsed - monitor.lastDisruption >= Self.stablePeriod
     {
       return true
     }
-    return since >= Self.usualWindow && !monitor.isProgressing || since >= Self.longestRecovery
+    return since >= Self.usualWindow && !monitor.isProgressing && tracker?.isBusy != true || since >= Self.longestRecovery
   }
 
   private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
@@ -130,7 +144,12 @@ final class ScenarioExecutor {
       monitor.startOrMoveProbes(avoiding: victims)
       try backend.advanceTime(until: backend.now + backend.samplingInterval)
       monitor.sampleAvailability()
+      if scenario.isDryRun { trackChanges(at: monitor.replicaCounts.leader) }
     }
+  }
+
+  private func trackChanges(at leader: HostID?) {
+    if let store = leader.flatMap(backend.store(ofLeader:)) { tracker?.sample(store, at: monitor.elapsed) }
   }
 
   private func wait(for step: FaultScenario.Step) throws(ExperimentError) {
@@ -175,6 +194,7 @@ final class ScenarioExecutor {
       case .drain(let selector): try drainNodes(matching: selector)
       case .update(let stack): try updateStack(to: stack)
       case .command(let line): try runCommand(line)
+      case .docker(let command): runPlannedCommand(command)
       case .temporaryNodeLoss: try loseNodeTemporarily()
       case .rollingReboot: try rebootEachNode()
       }
@@ -221,12 +241,13 @@ final class ScenarioExecutor {
 
   /// Moves the probes away from the nodes that are affected by active faults or will be affected by `upcomingFaults`.
   private func moveProbesAway(from upcomingFaults: [Fault]) {
-    victims = drained
+    victims = drained.union(absentNodes)
     for fault in backend.faultContext.activeFaults.map(\.fault) + upcomingFaults {
       switch fault {
       case .task, .fullDisk, .skew: break
       case .partition(let some, let others):
-        func managerCount(in hosts: [HostID]) -> Int { hosts.count { $0.index < plan.cluster.managers } }
+        func managerCount(in hosts: [HostID]) -> Int { 
+          hosts.count { scenario.isDryRun ? backend.faultContext.role(of: $0) ?? .worker != .worker : $0.index < plan.cluster.managers } }
         let minority = managerCount(in: some) > managerCount(in: others) ? others : some
         victims.formUnion(minority)
         impact.lostNodes.formUnion(minority.map { backend.firstNodeNames[$0.index] })
@@ -240,11 +261,12 @@ final class ScenarioExecutor {
     var rng = SeededRNG(seed: seed, label: "experiment/partition")
     let names = backend.firstNodeNames
     let managers = plan.cluster.managers
-    var workers = Array(names.dropFirst(managers))
+    let absent = Set(absentNodes.map { names[$0.index] })
+    var workers = names.dropFirst(managers).filter { !absent.contains($0) }
     rng.shuffle(&workers)
     let leader = names[firstLeader?.index ?? 0]
     let minority =
-      ([leader] + names.prefix(managers).filter { $0 != leader }).prefix((managers - 1) / 2)
+      ([leader] + names.prefix(managers).filter { $0 != leader && !absent.contains($0) }).prefix((managers - 1) / 2)
       + workers.prefix(max(1, workers.count / 3))
     return [FaultVerb.partition.word] + minority + ["|"] + names.filter { !minority.contains($0) }
   }
@@ -292,14 +314,14 @@ final class ScenarioExecutor {
   /// Drains, reboots and reactivates the nodes one at a time, workers first, as an operator would when patching them.
   private func rebootEachNode() throws(ExperimentError) {
     impact.events.insert(.maintenance)
-    for name in backend.firstNodeNames.reversed() {
+    for (index, name) in backend.firstNodeNames.enumerated().reversed() where !absentNodes.contains(HostID(index)) {
       try drainNodes(matching: name)
       try waitUntilSettled(atLeast: Self.drainTime)
       try injectFaults([
         plan.isReal ? FaultVerb.cut.word : FaultVerb.stop.word, name, "--for", Self.rebootTime.description,
       ])
       try waitUntilSettled(atLeast: Self.rebootTime + .seconds(2))
-      try setAvailability("active", ofNode: name)
+      try setAvailability(plan.cluster.nodes[index].availability, ofNode: name)
       try waitUntilSettled(atLeast: Self.drainTime)
       drained = []
     }
@@ -332,6 +354,22 @@ final class ScenarioExecutor {
     }
   }
 
+  private func runPlannedCommand(_ command: PlannedDockerCommand) {
+    moveProbesAway(from: [])
+    recordStep(scenario.name)
+    let leader = firstLeader ?? manager
+    let error = command.run(on: backend.makeEngineClient(at: leader))
+    trackChanges(at: leader)
+    tracker?.recordCommand(error: error)
+    let withdrawn = (tracker?.withdrawnNodeIDs ?? []).compactMap { steady.nodeNames[$0] }
+    drained.formUnion(withdrawn.compactMap(backend.faultContext.host(named:)))
+    impact.lostNodes.formUnion(withdrawn)
+    let kind: ScenarioDisruptions.DisruptionKind = command.serviceSpecs.isEmpty ? .other : .update
+    impact.events.insert(withdrawn.isEmpty ? kind : .drain)
+    hadEffect = true
+    moveProbesAway(from: [])
+  }
+
   /// Runs a command line in the simulated shell of a surviving manager, while monitoring continues.
   private func runCommand(_ line: String) throws(ExperimentError) {
     moveProbesAway(from: [])
@@ -347,5 +385,16 @@ final class ScenarioExecutor {
     guard let (output, status) = outcome, status != 0 else { return }
     let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""
     throw .cannotTell("`\(line)` \(status.map { "ended with \($0)" } ?? "did not end"): \(lastLine)")
+  }
+}
+
+extension SteadyState {
+  /// Returns the machines that are down, or are no ready members of the swarm.
+  fileprivate func absentNodes(on backend: any ExperimentBackend) -> Set<HostID> {
+    let cluster = backend.faultContext
+    let names = backend.firstNodeNames
+    let ready = Set(view.readyNodeNames)
+    let present = cluster.machines.filter { cluster.isNodeUp($0) && ready.contains(names[$0.index]) }
+    return Set(names.indices.map { HostID($0) }).subtracting(present)
   }
 }

@@ -23,7 +23,7 @@ final class ScenarioMonitor {
 
   /// The node from which the cluster is observed. It is the first node that no fault has affected, and managers are
   /// preferred.
-  private(set) var observer: HostID = HostID(0)
+  private(set) var observer: HostID
   private(set) var replicaCounts: ReplicaCounts
   /// Whether a recovery or an update is in progress.
   private(set) var isProgressing: Bool
@@ -43,6 +43,8 @@ final class ScenarioMonitor {
   private var senders: [ActiveProbe?]
   private var services: [ScenarioResult.AvailabilityMeasurement]
   private var desired: [Int]
+  /// For each service, the number of replicas that were missing before the scenario.
+  private let shortfalls: [Int]
   private var avoided: Set<HostID>?
   private var lastSample: Duration = .zero
   /// The time up to which the services' outages and other periods are recorded. The replica counts have been the same
@@ -54,7 +56,8 @@ final class ScenarioMonitor {
   /// For each service, the clustered data store of which it is a member; nil if there is none.
   private let stores: [ClusteredStore?]
 
-  init(of steady: SteadyState, application: ApplicationDescription, on backend: any ExperimentBackend) {
+  init(of steady: SteadyState, application: ApplicationDescription, on backend: any ExperimentBackend, observer: HostID) {
+    self.observer = observer
     self.steady = steady
     self.backend = backend
     began = backend.now
@@ -66,13 +69,14 @@ final class ScenarioMonitor {
       if description.members.isEmpty { return nil }
       return ClusteredStore(memberIndices: description.members.compactMap { indices[$0] }, quorum: description.quorum)
     }
-    desired = steady.replicas.values
     services = names.map { ScenarioResult.AvailabilityMeasurement(name: $0, service: $0) }
     senders = steady.probes.map { _ in nil }
     losses = steady.probes.map { _ in [] }
     notListeningTimes = names.map { _ in [] }
     healthWaits = names.map { _ in [] }
     let counts = backend.countReplicas(of: names, from: observer)
+    desired = zip(counts.services, steady.replicas.values).map { $0.desired ?? $1 }
+    shortfalls = zip(desired, steady.replicas.values).map { max(0, $0 - $1) }
     replicaCounts = counts
     isProgressing = counts.isProgressing
   }
@@ -137,7 +141,7 @@ final class ScenarioMonitor {
     isProgressing = replicaCounts.isProgressing
     for (index, count) in replicaCounts.services.enumerated() {
       desired[index] = count.desired ?? desired[index]
-      let isShort = count.serving < desired[index]
+      let isShort = count.serving < desired[index] - shortfalls[index]
       let isInOutage = isDown(serviceAt: index) && desired[index] > 0
       services[index].endsShort = isShort
       services[index].endsInOutage = isInOutage

@@ -69,6 +69,8 @@ package struct ScenarioResult: Sendable, Archivable {
   var gaps: [String] = []
   /// A report line for each entry point that could not be measured.
   var unmeasured: [String] = []
+  /// What a dry run changed. It is not archived, because a dry run stays in one process.
+  var changes: SwarmChanges?
 
   package init() {}
 

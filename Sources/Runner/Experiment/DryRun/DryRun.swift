@@ -1,0 +1,152 @@
+import Capture
+import DockerCLI
+import EngineTypes
+import OSSupport
+import SimBase
+import SimKernel
+import Timeline
+
+/// Plans one command: runs it as the only scenario of an experiment on copies of a swarm, and reports what it changes.
+package struct DryRun {
+  private let line: DryRunCommandLine
+  private let options: DryRunOptions
+  private let host: any CLIHost
+  private let input: ExperimentInputReader
+  private let source: DryRunSource
+  private var spec: ExperimentSpec
+  private var mask: SecretMask = SecretMask()
+  private var docker: PlannedDockerCommand?
+  private var images: [ImageCheck] = []
+
+  /// Checks the options, and then reads the swarm by calling `readSource`.
+  package init(
+    _ line: DryRunCommandLine, options: DryRunOptions, in host: any CLIHost, reading input: ExperimentInputReader,
+    readSource: () throws -> DryRunSource
+  ) throws {
+    if line.kind == nil {
+      throw ExperimentError.badInput("name a command to plan, as in `swarmlab plan service scale web=5`.")
+    }
+    self.line = line
+    self.options = options
+    self.host = host
+    self.input = input
+    try options.reports.checkPaths(in: host)
+    spec = try options.makeSpec()
+    source = try readSource()
+    spec.captured = source.swarm
+    if line.isRollback, source.copyLab == nil {
+      throw ExperimentError.cannotTell(
+        "a capture has no earlier specs, so a rollback cannot be planned. Plan the update or the stack file that "
+          + "leads back instead.")
+    }
+    for value in line.hiddenValues { mask.add(value) }
+    setScenario(.fault(line.arguments))
+  }
+
+  /// Runs the command on every seed, and writes the reports. Returns the exit code.
+  ///
+  /// `formSwarm` returns the nodes of a plan as a swarm without services.
+  package mutating func runAndReport(formSwarm: (SeededPlan) throws -> any ExperimentBackend, simulate: PlanSimulator)
+    throws -> Int32
+  {
+    if let (backend, leader) = source.copyLab?() {
+      mask.addValues(in: try backend.callEngineAPI(method: "GET", path: "/services", at: leader))
+    }
+    if line.kind != .fault { try recordDockerCommand(on: makeScratchEngine(formSwarm: formSwarm)) }
+    let plan = try ExperimentPlan(spec, input)
+    let readFiles = Set(input.recorded.files.keys.map(host.resolvingSymlinks))
+    for path in options.reports.paths where readFiles.contains(host.resolvingSymlinks(input.absolutePath(path))) {
+      throw ExperimentError.badInput("the report would replace \(path), which the plan reads: name a new file.")
+    }
+    var runs = try runSeeds(of: plan, simulate: simulate)
+    for index in runs.indices { runs[index].hideValues(with: mask) }
+    let report = makeReport(of: runs, plan: plan)
+    try options.reports.write(report, defaultFormat: .summary, in: host)
+    return report.verdict.exitCode
+  }
+
+  private mutating func setScenario(_ action: FaultScenario.Action) {
+    spec.scenarios = [FaultScenario(name: line.text, steps: [FaultScenario.Step(action: action)], isDryRun: true)]
+  }
+
+  /// Returns a manager of a copy of the swarm that no measurement uses.
+  private func makeScratchEngine(formSwarm: (SeededPlan) throws -> any ExperimentBackend) throws -> any EngineClient {
+    if let (backend, leader) = source.copyLab?() { return backend.makeEngineClient(at: leader) }
+    var scratch = spec
+    // A start-up time may be that of an image that the command has yet to name.
+    scratch.startups = [:]
+    let plan = try ExperimentPlan(scratch, input)
+    let backend = try formSwarm(SeededPlan(plan, seed: UInt64(options.seed)))
+    _ = try plan.restoreCapturedSwarm(on: backend)
+    return backend.makeEngineClient(at: SteadyState.manager)
+  }
+
+  /// Learns which files and images the command needs, and makes it the scenario.
+  private mutating func recordDockerCommand(on engine: any EngineClient) throws(ExperimentError) {
+    var standardInput: [UInt8] = []
+    while line.readsStandardInput, let bytes = host.readInput() { standardInput += bytes }
+    let command = try PlannedDockerCommand(
+      recording: line, on: engine, input: input, standardInput: standardInput.isEmpty ? nil : standardInput, mask: mask,
+      registry: source.registry)
+    docker = command
+    mask = command.mask
+    setScenario(.docker(command))
+    if source.copyLab != nil { return }
+    func imageNames(in specs: [JSON]) -> Set<String> {
+      Set(specs.compactMap { $0["TaskTemplate"]["ContainerSpec"]["Image"].string.flatMap(ImageCheck.taggedName) })
+    }
+    let new = imageNames(in: command.serviceSpecs).subtracting(imageNames(in: source.swarm.services.map { $0["Spec"] }))
+    images = new.sorted().map { ImageCheck(of: $0, answer: command.registryAnswers[$0] ?? source.registry?($0, true)) }
+    spec.plannedServices = command.serviceSpecs
+    spec.missingImages = images.filter { $0.status == .missing }.map(\.image)
+  }
+
+  private func runSeeds(of plan: ExperimentPlan, simulate: PlanSimulator) throws -> [ScenarioResult] {
+    let seeds = (0..<options.seeds).map { UInt64(options.seed) + UInt64($0) }
+    guard let copyLab = source.copyLab else { return simulate(seeds.map { SeededPlan(plan, seed: $0) }).flatMap { $0 } }
+    return try seeds.map { seed in
+      let (backend, leader) = copyLab()
+      let steady = try SteadyState(observing: plan, on: backend, manager: leader, seed: seed)
+      return plan.runScenario(plan.scenarios[0], from: steady, seed: seed, on: backend)
+    }
+  }
+
+  private func makeReport(of runs: [ScenarioResult], plan: ExperimentPlan) -> ExperimentReport {
+    var summary = DryRunSummary(
+      command: line.text, source: source.name, isLab: source.copyLab != nil, runs: runs.compactMap(\.changes), images: images)
+    if line.kind == .docker("stack deploy") {
+      let names = Set((docker?.serviceSpecs ?? []).compactMap { $0["Name"].string })
+      let services = source.swarm.services.filter { names.contains($0["Spec"]["Name"].string ?? "") }
+      summary.manualChanges = ManualChange.find(among: summary.objects, services: services)
+    }
+    summary.caveats = caveats(of: summary)
+    let results = runs.map { run in
+      var result = SeedResult()
+      result.runs = [run]
+      return result
+    }
+    var report = ExperimentReport(plans: [plan], results: results) { _, _ in "" }
+    report.dryRun = summary
+    return report
+  }
+
+  private func caveats(of summary: DryRunSummary) -> [String] {
+    var lines: [String] = []
+    let unstable = Set(summary.runs.flatMap(\.unstableServices)).sorted()
+    if !unstable.isEmpty {
+      lines.append("what the command itself does to \(unstable.englishList), whose tasks were already changing")
+    }
+    if summary.isLab { return lines }
+    if line.kind == .docker("stack deploy"), source.registry == nil {
+      lines.append("whether an image's tag has moved, which would replace its tasks; --context asks the manager")
+    }
+    if let secrets = docker?.resentSecrets, !secrets.isEmpty {
+      lines.append("whether the content of secret \(secrets.englishList) has changed, which would fail the command")
+    }
+    let moved = Set(summary.runs.flatMap(\.tasks).filter { $0.newNode != nil }.map(\.service))
+    if summary.runs.flatMap(\.dataLeftBehind).contains(where: { $0.location != nil && moved.contains($0.service) }) {
+      lines.append("what the volumes and folders of other nodes hold; a moved task finds an empty or an old copy")
+    }
+    return lines
+  }
+}

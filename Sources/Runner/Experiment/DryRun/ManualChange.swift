@@ -1,0 +1,60 @@
+import EngineTypes
+import SimBase
+
+/// Settings of a service that were changed after its stack was deployed, and that a new deployment overwrites.
+///
+/// Swarm does not record who wrote a spec. But a deployment writes all services of its stack in quick succession, and
+/// labels each with its image, so a later change stands out.
+struct ManualChange {
+  let service: String
+  let fields: [ObjectChange.Field]
+  let evidence: String
+
+  /// A pause between two writes ends a deployment if it is this many times the usual one, within `pauseLimits`.
+  private static let pauseFactor: Int64 = 30
+  private static let pauseLimits: ClosedRange<Duration> = .seconds(2) ... .seconds(60)
+
+  /// Finds the manual changes among those of a deployment. `services` are the services of the stack file as the
+  /// Engine API described them before.
+  static func find(among changes: [ObjectChange], services: [JSON]) -> [ManualChange] {
+    let deployed = endOfLastDeployment(of: services)
+    return changes.compactMap { change in
+      guard change.kind == "service", !change.fields.isEmpty,
+        let service = services.first(where: { $0["Spec"]["Name"].string == change.name })
+      else { return nil }
+      if let deployed, let written = lastWrite(of: service), written > deployed {
+        let evidence = "the service was changed after the rest of its stack"
+        return ManualChange(service: change.name, fields: change.fields, evidence: evidence)
+      }
+      let images = change.fields.filter { $0.path == ObjectChange.imagePath }
+      guard !images.isEmpty, hasOtherImageThanDeployed(service["Spec"]) else { return nil }
+      return ManualChange(service: change.name, fields: images, evidence: "the last deployment set another image")
+    }
+  }
+
+  /// The progress of an update also moves `UpdatedAt`, whereas each new spec resets `UpdateStatus`.
+  private static func lastWrite(of service: JSON) -> Timestamp? {
+    (service["UpdateStatus"]["StartedAt"].string ?? service["UpdatedAt"].string).flatMap { Timestamp(rfc3339: $0) }
+  }
+
+  private static func endOfLastDeployment(of services: [JSON]) -> Timestamp? {
+    let writes = services.compactMap(lastWrite).sorted()
+    let creations = services.compactMap { $0["CreatedAt"].string.flatMap { Timestamp(rfc3339: $0) } }.sorted()
+    let pauses = [writes, creations].flatMap { times in zip(times, times.dropFirst()).map { $1 - $0 } }.sorted()
+    if pauses.isEmpty { return nil }
+    let usual = min(pauses[(pauses.count - 1) / 2], pauseLimits.upperBound)
+    let longest = min(max(usual * pauseFactor, pauseLimits.lowerBound), pauseLimits.upperBound)
+    return zip(writes, writes.dropFirst()).first { $1 - $0 > longest }?.0
+  }
+
+  private static func hasOtherImageThanDeployed(_ spec: JSON) -> Bool {
+    let images = [spec["Labels"][ObjectChange.imageLabel], spec["TaskTemplate"]["ContainerSpec"]["Image"]]
+    return Set(images.compactMap { $0.string.flatMap(ImageCheck.taggedName) }).count > 1
+  }
+
+  var text: String { "\(service): \(fields.map(\.text).joined(separator: "; ")) (\(evidence))" }
+
+  var json: JSON {
+    ["service": .string(service), "fields": .array(fields.map { .string($0.path) }), "evidence": .string(evidence)]
+  }
+}

@@ -1,0 +1,120 @@
+import DockerCLI
+import EngineAPI
+import EngineTypes
+import SimBase
+import SwarmStore
+
+/// A node, service, network, config or secret that a command creates, updates or removes.
+struct ObjectChange: Sendable, Hashable {
+  enum Action: String, Sendable {
+    case created, updated, removed
+  }
+
+  /// A value of a spec that changes. A value that may be secret is replaced by a placeholder.
+  struct Field: Sendable, Hashable {
+    let path: String
+    let before: String?
+    let after: String?
+  }
+
+  let kind: String
+  let name: String
+  let action: Action
+  var fields: [Field] = []
+
+  static let imagePath: String = "Spec.TaskTemplate.ContainerSpec.Image"
+  static let imageLabel: String = "com.docker.stack.image"
+
+  /// Compares the specs of two stores, as `swarmlab diff` does.
+  static func changes(from before: Store, to after: Store) -> [ObjectChange] {
+    let old = exportedObjects(in: before)
+    let new = exportedObjects(in: after)
+    let names = old.merging(new) { $1 }.mapValues { $0["name"].string ?? "" }
+    let placementRules = Set(new.values.map { $0["fields"]["Spec"]["TaskTemplate"]["Placement"].text })
+    var changes: [ObjectChange] = []
+    for (id, name) in names where old[id] != new[id] {
+      let kind = (old[id] ?? new[id])?["kind"].string ?? ""
+      guard let oldSpec = old[id]?["fields"], let newSpec = new[id]?["fields"] else {
+        changes.append(ObjectChange(kind: kind, name: name, action: old[id] == nil ? .created : .removed))
+        continue
+      }
+      let fields = differences(from: oldSpec, to: newSpec, names: names).map { difference in
+        let label = "labels." + difference.path.trimmingPrefix("Spec.Labels.")
+        let isPlacementLabel = kind == "node" && placementRules.contains { $0.includes(label) }
+        let isHidden = SecretMask.isSensitive(path: difference.path) && !isPlacementLabel
+        let values = difference.values.map { value in
+          value.map { isHidden || HiddenValue($0) != nil ? SecretMask.placeholder : $0 }
+        }
+        return Field(path: difference.path, before: values[0], after: values[1])
+      }
+      changes.append(ObjectChange(kind: kind, name: name, action: .updated, fields: fields))
+    }
+    return changes.sorted { ($0.kind, $0.name) < ($1.kind, $1.name) }
+  }
+
+  private static func exportedObjects(in store: Store) -> [String: JSON] {
+    Dictionary(SwarmSpecExporter.exportObjectSpecs(in: store).map { ($0["id"].string ?? "", $0) }) { $1 }
+  }
+
+  private static func differences(from old: JSON, to new: JSON, names: [String: String]) -> [SpecDifference] {
+    let specs = [old, new].map { readableSpec(SpecDifference.replacingIDs(in: $0, by: names)) }
+    let found = SpecDifference.differences(between: specs[0], and: specs[1])
+    // Only the order of the variables differs, which also replaces the tasks.
+    if found.isEmpty { return SpecDifference.differences(between: old, and: new) }
+    if !found.contains(where: { $0.path == imagePath }) { return found }
+    // These follow from the image.
+    return found.filter { !$0.path.hasSuffix(imageLabel) && !$0.path.hasSuffix("Placement.Platforms") }
+  }
+
+  /// Returns a spec whose variables are compared by name, and whose platforms as one value.
+  private static func readableSpec(_ value: JSON, key: String = "") -> JSON {
+    switch (key, value) {
+    case ("Env", .array(let entries)):
+      .object(entries.map { JSON.Field(String(($0.string ?? "").prefix { $0 != "=" && $0 != " " }), $0) })
+    case ("Platforms", .array(let platforms)):
+      .array(platforms.map { .string("\($0["OS"].string ?? "")/\($0["Architecture"].string ?? "")") })
+    case ("ConfigID", _), ("SecretID", _): .null
+    case (_, .array(let elements)): .array(elements.map { readableSpec($0) })
+    case (_, .object(let fields)): .object(fields.map { JSON.Field($0.key, readableSpec($0.value, key: $0.key)) })
+    default: value
+    }
+  }
+
+  var text: String {
+    fields.isEmpty ? "\(kind) \(name) is \(action)" : "\(kind) \(name): " + fields.map(\.text).joined(separator: "; ")
+  }
+
+  var json: JSON {
+    let rows = fields.map { field -> JSON in
+      [
+        "field": .string(field.path), "before": field.before.map(JSON.string) ?? .null,
+        "after": field.after.map(JSON.string) ?? .null,
+      ]
+    }
+    return ["kind": .string(kind), "name": .string(name), "action": .string(action.rawValue), "fields": .array(rows)]
+  }
+}
+
+extension ObjectChange.Field {
+  private static let durationSuffixes: [String] = ["Delay", "Monitor", "Interval", "Timeout", "Period", "Window"]
+
+  var text: String {
+    let name = ["Spec.", "TaskTemplate.", "ContainerSpec.", "Mode.Replicated."].reduce(path[...]) {
+      $0.trimmingPrefix($1)
+    }
+    let isHidden = [before, after].allSatisfy { $0 == nil || $0 == SecretMask.placeholder }
+    if !isHidden { return "\(name) \(shortText(of: before)) -> \(shortText(of: after))" }
+    if before == nil { return "\(name) is added" }
+    return after == nil ? "\(name) is removed" : "\(name) changes"
+  }
+
+  private func shortText(of value: String?) -> String {
+    guard let value else { return "(none)" }
+    if path == ObjectChange.imagePath, let (tag, digest) = value.splitOnce("@") {
+      let isSameTag = before?.prefix { $0 != "@" } == after?.prefix { $0 != "@" }
+      return isSameTag ? "\(tag)@\(digest.prefix("sha256:".count + 12))" : tag
+    }
+    guard Self.durationSuffixes.contains(where: path.hasSuffix), let nanoseconds = Int64(value) else { return value }
+    return Duration.nanoseconds(nanoseconds).description
+  }
+}

@@ -1,0 +1,30 @@
+import SimBase
+import World
+
+extension ScenarioResult {
+  /// Adds what a dry run changed, and drops the findings about services that it left alone.
+  mutating func add(_ changes: SwarmChanges) {
+    let affected = Set(changes.tasks.map(\.service) + [""])
+    findings.removeAll { finding in
+      let isSettingOnly = finding.kind == .severalWriters && changes.objects.allSatisfy { $0.name != finding.service }
+      return isSettingOnly || !affected.contains(finding.service) && finding.harm.outage == .zero
+    }
+    let recoveries = (ports + services).flatMap { measure in
+      (measure.endsInOutage ? [] : measure.outages) + (measure.endsShort ? [] : measure.shortages)
+    }
+    self.changes = changes
+    self.changes?.duration = changes.duration.map { max($0, recoveries.map(\.end).max() ?? .zero) }
+    if !changes.tasks.isEmpty { hadEffect = true }
+  }
+
+  /// Hides secret values in all texts that can quote an engine's messages.
+  mutating func hideValues(with mask: SecretMask) {
+    inconclusiveReason = inconclusiveReason.map(mask.masking(_:))
+    gaps = gaps.map(mask.masking(_:))
+    for index in findings.indices { findings[index].evidence = mask.masking(findings[index].evidence) }
+    guard var masked = changes else { return }
+    for (service, problem) in masked.problems { masked.problems[service] = mask.masking(problem) }
+    for index in masked.tasks.indices { masked.tasks[index].reason = mask.masking(masked.tasks[index].reason) }
+    changes = masked
+  }
+}

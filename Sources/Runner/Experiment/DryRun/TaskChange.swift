@@ -1,0 +1,99 @@
+import SimBase
+import SwarmModel
+import SwarmStore
+
+/// What happens in one run to one slot of a service, or to a global service's task on one node.
+struct TaskChange: Sendable {
+  /// The raw values appear in JSON reports. The worst kinds come first.
+  enum Kind: String, Sendable, CaseIterable {
+    case unplaced, failing, lost, stopped, moved, replaced, started
+  }
+
+  let service: String
+  /// The slot's number, or the node's name for a global service.
+  let slot: String
+  let kind: Kind
+  let oldNode: String?
+  let newNode: String?
+  /// Why it happens; empty if the change of the spec says so.
+  var reason: String
+}
+
+/// Compares the tasks of one service before and after a command.
+struct ServiceTaskComparison {
+  let id: ServiceID
+  let before: Store
+  let after: Store
+  /// The nodes that are gone, although a swarm without a leader cannot record that.
+  let unrecordedLostNodes: Set<String>
+
+  var changes: [TaskChange] {
+    let old = tasksBySlot(in: before)
+    let new = tasksBySlot(in: after)
+    return Set(old.keys).union(new.keys).sorted { ($0.count, $0) < ($1.count, $1) }.compactMap { slot in
+      let oldTask = old[slot]?.last(where: \.isWanted)
+      let newTask = new[slot]?.last(where: \.isWanted)
+      let failure = new[slot]?.last { $0.hasFailed && !before.tasks.contains($0.id) }
+      guard let (kind, reason) = classify(old: oldTask, new: newTask, failure: failure) else { return nil }
+      return TaskChange(
+        service: (before.services[id] ?? after.services[id])?.value.name ?? "", slot: slot, kind: kind,
+        oldNode: nodeName(of: oldTask), newNode: kind == .lost ? nil : nodeName(of: newTask), reason: reason)
+    }
+  }
+
+  private func classify(old: SwarmTask?, new: SwarmTask?, failure: SwarmTask?) -> (TaskChange.Kind, reason: String)? {
+    if nodeName(of: old).map(unrecordedLostNodes.contains) == true { return (.lost, "the swarm has no leader") }
+    if let failure, new == nil || new?.status.state != .running || isRepeated(failure, by: new) {
+      return (.failing, failure.status.error.isEmpty ? "its program exits" : failure.status.error)
+    }
+    guard let new else { return old.map { (.stopped, reasonForEnd(of: $0)) } }
+    if new.isUnplaced { return old?.isUnplaced == true ? nil : (.unplaced, new.status.error) }
+    guard let old else { return (.started, "") }
+    if old.isUnplaced { return (.started, "a node fits now") }
+    if old.id == new.id { return nil }
+    let reason = reasonForEnd(of: old)
+    return (old.nodeID == new.nodeID || reason.isEmpty ? .replaced : .moved, reason)
+  }
+
+  /// Returns whether a running task is only the latest attempt of a slot whose tasks keep failing in the same way.
+  private func isRepeated(_ failure: SwarmTask, by task: SwarmTask?) -> Bool {
+    failure.status.state != .rejected && failure.serviceSpec.value.task == task?.serviceSpec.value.task
+  }
+
+  private func reasonForEnd(of task: SwarmTask) -> String {
+    guard after.services.contains(id), let nodeID = task.nodeID else { return "" }
+    guard let node = after.nodes[nodeID]?.value else { return "the node is removed" }
+    if node.spec.availability == .drain { return "the node is drained" }
+    if node.status.state == .down { return "the node is down" }
+    if before.services[id]?.value.specVersion != after.services[id]?.value.specVersion { return "" }
+    let error = after.tasks[task.id]?.value.status.error ?? ""
+    if !error.isEmpty { return error }
+    return node.spec == before.nodes[nodeID]?.value.spec ? "the task or its node was away" : "the node no longer fits"
+  }
+
+  /// Returns the service's tasks by slot, oldest first.
+  private func tasksBySlot(in store: Store) -> [String: [SwarmTask]] {
+    if !store.services.contains(id) { return [:] }
+    let tasks = store.tasks(of: id).map(\.value).sorted { $0.meta.createdAt < $1.meta.createdAt }
+    let isGlobal = store.services[id]?.value.spec.value.mode.isGlobal == true
+    return Dictionary(grouping: tasks) { isGlobal ? nodeName(of: $0) ?? "" : String($0.slot) }
+  }
+
+  private func nodeName(of task: SwarmTask?) -> String? {
+    task?.nodeID.flatMap { before.nodes[$0] ?? after.nodes[$0] }?.value.description?.hostname
+  }
+}
+
+extension SwarmTask {
+  /// Whether the task is meant to run, or as a job's task to complete.
+  var isWanted: Bool { desiredState <= .complete }
+  var isUnplaced: Bool { status.state <= .pending }
+  var isStarting: Bool { desiredState == .running && !isUnplaced && status.state < .running }
+
+  /// Whether the task ended by itself, although it was meant to go on or to succeed.
+  fileprivate var hasFailed: Bool {
+    let spec = serviceSpec.value
+    if status.state != .complete { return status.state == .failed || status.state == .rejected }
+    return !spec.mode.isJob
+  }
+}
