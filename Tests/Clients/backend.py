@@ -1,4 +1,4 @@
-"""`--backend` and `--on`, on three real engines that this script starts in network namespaces of their own.
+"""`--backend`, `--on` and `plan`, on three real engines that this script starts in network namespaces of their own.
 
 backend.py BINARY [PART...]
 """
@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 from dockerd import Dockerd, isolate
+from rehearsal import rehearse
 
 LIFE = str(Path(__file__).with_name("backend.lab.md").resolve())
 SERVICE = "docker service create -d --no-resolve-image --stop-signal KILL"
@@ -194,6 +195,10 @@ def shards():
         sh(f"{own} swarm leave --force")
 
 
+def plan():
+    rehearse(binary, engines)
+
+
 def somebodys_swarm():
     os.environ["DOCKER_HOST"] = engines[0].host
     sh(f"docker swarm init --advertise-addr 10.77.0.1 && {SERVICE} --name theirs --replicas 0 busybox")
@@ -227,7 +232,7 @@ os.chdir(folder)
 os.environ.update(DOCKER_CONFIG=folder + "/docker", DOCKER_HOST="unix:///run/none.sock")
 with contextlib.ExitStack() as stack:
     engines = start_engines(stack)
-    for part in [life, skips, blessing, interruption, experiment, shards, somebodys_swarm]:
+    for part in [life, skips, blessing, interruption, experiment, shards, plan, somebodys_swarm]:
         if sys.argv[2:] and part.__name__ not in sys.argv[2:]:
             continue
         began = time.monotonic()

@@ -1,6 +1,7 @@
 import DockerCLI
 import OSSupport
 import SimBase
+import Timeline
 import World
 
 /// The arguments of `swarmlab plan`, divided into its own options and the command that it plans.
@@ -48,7 +49,10 @@ package struct DryRunCommandLine: Sendable {
     if first == "swarmlab" { first = try takeCommandWord() }
     if first == "docker" { first = try takeCommandWord() }
     guard let first else { return }
-    if first == "chaos" { return try takeFault() }
+    if first == "chaos" {
+      try takeFault()
+      return
+    }
     let second = Self.plannableCommands.contains(first) ? try takeCommandWord() : nil
     guard let second, let command = DockerCommandLine.rootCommand.subcommand(first)?.subcommand(second),
       Self.plannableCommands[existing: first].contains(command.name)
