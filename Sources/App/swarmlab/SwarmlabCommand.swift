@@ -51,7 +51,8 @@ struct SwarmlabCommand: ParsableCommand {
       CommandGroup(
         name: "Time and faults",
         subcommands: [
-          RunExperimentCommand.self, PlanCommand.self, VirtualTimeWaitCommand.self, ClockCommand.self, ChaosCommandGroup.self,
+          RunExperimentCommand.self, PlanCommand.self, VirtualTimeWaitCommand.self, ClockCommand.self,
+          ChaosCommandGroup.self,
           LoadTestCommand.self, ExplainCommand.self, PrintTraceHashCommand.self,
           ReplayJournalCommand.self,
         ]),
@@ -70,7 +71,9 @@ struct SwarmlabCommand: ParsableCommand {
       if arguments.first == DockerdCommand._commandName {
         throw ExitCode(DaemonProcess.run(arguments: Array(arguments.dropFirst())))
       }
-      if arguments.first == PlanCommand._commandName { throw try PlanCommand.run(arguments: Array(arguments.dropFirst())) }
+      if arguments.first == PlanCommand._commandName {
+        throw try PlanCommand.run(arguments: Array(arguments.dropFirst()))
+      }
       if let docker = BuiltInDockerCommand.splitCommandLine(CommandLine.arguments) {
         throw BuiltInDockerCLIRunner.run(
           docker.arguments,

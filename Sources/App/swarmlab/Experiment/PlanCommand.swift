@@ -101,7 +101,9 @@ struct PlanCommand: ParsableCommand {
   }
 
   /// Returns nil if the journal does not hold the whole history.
-  private func replayJournal(in folder: LabFolder, configuration: LabConfiguration, until now: Instant) throws -> Simulation? {
+  private func replayJournal(in folder: LabFolder, configuration: LabConfiguration, until now: Instant) throws
+    -> Simulation?
+  {
     let past = try LabHistorySinceBoot(folder.path, configuration)
     if past.journal.isDamaged || past.journal.isFull { return nil }
     defer { CommandLineIO.showProgress("") }

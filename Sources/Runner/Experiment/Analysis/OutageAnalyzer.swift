@@ -84,7 +84,7 @@ struct OutageAnalyzer {
 
   private var lostQuorum: ExperimentFinding {
     let count = plan.cluster.managers
-    let lost = plan.cluster.nodes.filter { $0.isManager && impact.lostNodes.contains($0.name) }
+    let lost = plan.cluster.nodes.filter { $0.isManager && ($0.isDown || impact.lostNodes.contains($0.name)) }
     let remedy =
       if count < 3 {
         "Run 3 managers\(plan.spec.captured == nil ? " (--managers 3)" : ""), so that one may fail."

@@ -11,7 +11,9 @@ struct DataLeftBehind: Sendable, Hashable {
   let location: String?
 
   /// The folders of a node that hold no data of an application.
-  private static let systemFolders: [String] = ["/dev", "/etc", "/proc", "/run", "/sys", "/var/lib/docker", "/var/log", "/var/run"]
+  private static let systemFolders: [String] = [
+    "/dev", "/etc", "/proc", "/run", "/sys", "/var/lib/docker", "/var/log", "/var/run",
+  ]
 
   static func find(in comparison: ServiceTaskComparison, changes: [TaskChange], description: ServiceDescription)
     -> [DataLeftBehind]

@@ -49,6 +49,14 @@ package struct DryRun {
   package mutating func runAndReport(formSwarm: (SeededPlan) throws -> any ExperimentBackend, simulate: PlanSimulator)
     throws -> Int32
   {
+    let report = try run(formSwarm: formSwarm, simulate: simulate)
+    try options.reports.write(report, defaultFormat: .summary, in: host)
+    return report.verdict.exitCode
+  }
+
+  mutating func run(formSwarm: (SeededPlan) throws -> any ExperimentBackend, simulate: PlanSimulator) throws
+    -> ExperimentReport
+  {
     if let (backend, leader) = source.copyLab?() {
       mask.addValues(in: try backend.callEngineAPI(method: "GET", path: "/services", at: leader))
     }
@@ -60,9 +68,7 @@ package struct DryRun {
     }
     var runs = try runSeeds(of: plan, simulate: simulate)
     for index in runs.indices { runs[index].hideValues(with: mask) }
-    let report = makeReport(of: runs, plan: plan)
-    try options.reports.write(report, defaultFormat: .summary, in: host)
-    return report.verdict.exitCode
+    return makeReport(of: runs, plan: plan)
   }
 
   private mutating func setScenario(_ action: FaultScenario.Action) {
@@ -113,7 +119,8 @@ package struct DryRun {
 
   private func makeReport(of runs: [ScenarioResult], plan: ExperimentPlan) -> ExperimentReport {
     var summary = DryRunSummary(
-      command: line.text, source: source.name, isLab: source.copyLab != nil, runs: runs.compactMap(\.changes), images: images)
+      command: line.text, source: source.name, isLab: source.copyLab != nil, runs: runs.compactMap(\.changes),
+      images: images)
     if line.kind == .docker("stack deploy") {
       let names = Set((docker?.serviceSpecs ?? []).compactMap { $0["Name"].string })
       let services = source.swarm.services.filter { names.contains($0["Spec"]["Name"].string ?? "") }

@@ -74,7 +74,8 @@ package struct DryRunCommandLine: Sendable {
     let fault = FaultParser.verbs.contains { $0.word == group } ? group : "power-cut"
     return .badInput(
       "`\(group.prefix { $0 != "=" && $0 != " " })` cannot be planned. Give, without quotes, a docker command that "
-        + "changes the swarm (\(plannableCommands.keys.joined(separator: ", "))), or a fault as in `chaos \(fault) NAME`.")
+        + "changes the swarm (\(plannableCommands.keys.joined(separator: ", "))), or a fault as in `chaos \(fault) NAME`."
+    )
   }
 
   // MARK: The options of plan

@@ -6,7 +6,8 @@ package struct DryRunOptions: ParsableArguments {
   var maxOutage: String?
   @Option(help: ArgumentHelp("Fail if a port loses more requests than this, such as 50 or 1%.", valueName: "count"))
   var maxLost: String?
-  @Option(help: ArgumentHelp("Leave a service out of the thresholds and outages. Can be repeated.", valueName: "service"))
+  @Option(
+    help: ArgumentHelp("Leave a service out of the thresholds and outages. Can be repeated.", valueName: "service"))
   var ignore: [String] = []
   @Option(
     help: ArgumentHelp(
@@ -17,7 +18,8 @@ package struct DryRunOptions: ParsableArguments {
   var personas: String?
   @Option(
     name: .customLong("for"),
-    help: ArgumentHelp("How long to watch each run. (default: 2m, and up to 15m while tasks start)", valueName: "duration"))
+    help: ArgumentHelp(
+      "How long to watch each run. (default: 2m, and up to 15m while tasks start)", valueName: "duration"))
   var window: String?
   @Option(parsing: .unconditional, help: "Requests per second to each port. (default: 10)") var rate: Int?
   @Option(help: ArgumentHelp("Count a request as lost after this long. (default: 1s)", valueName: "duration"))

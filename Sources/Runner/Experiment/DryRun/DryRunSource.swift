@@ -12,7 +12,7 @@ package struct DryRunSource {
   let name: String
   let swarm: CapturedSwarm
   /// Asks the live manager about an image; nil if there is none.
-  private(set) var registry: PlannedDockerCommand.RegistryLookup?
+  var registry: PlannedDockerCommand.RegistryLookup?
   /// Returns a new copy of a running lab, and its leader; nil if the swarm is rebuilt from its capture.
   private(set) var copyLab: (() -> (backend: any ExperimentBackend, leader: HostID))?
 
@@ -36,7 +36,9 @@ package struct DryRunSource {
   package init(named name: String, copying makeCopy: @escaping () -> any ExperimentBackend) throws(LabError) {
     let copy = makeCopy()
     let cluster = copy.faultContext
-    let leaders = cluster.machines.filter { cluster.role(of: $0) == .leader && copy.countReplicas(of: [], from: $0).leader == $0 }
+    let leaders = cluster.machines.filter {
+      cluster.role(of: $0) == .leader && copy.countReplicas(of: [], from: $0).leader == $0
+    }
     guard let leader = leaders.first else {
       throw .undecided("\(name) has no swarm with a leader. To try a command without one, use `swarmlab fork`.")
     }

@@ -54,7 +54,9 @@ struct DryRunSummary {
     }
     if changesNothing { return lines + ["Nothing changes in the swarm's specs or tasks."] }
     let removed = objects.filter { $0.kind == "service" && $0.action == .removed }.map(\.name)
-    if !removed.isEmpty { lines.append("It removes \(formatCount(removed.count, noun: "service")): \(removed.englishList).") }
+    if !removed.isEmpty {
+      lines.append("It removes \(formatCount(removed.count, noun: "service")): \(removed.englishList).")
+    }
     lines += problems.map { $0 + "." }
     let totals = TaskChange.Kind.allCases.compactMap { kind -> String? in
       let counts = runs.map { run in run.tasks.count { $0.kind == kind } }

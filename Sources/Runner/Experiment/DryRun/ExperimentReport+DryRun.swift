@@ -22,7 +22,8 @@ extension ExperimentReport {
       }
       let subject = row.isPort ? "\(row.name) loses requests" : "\(row.name) is down"
       if row.unrecoveredRunCount > 0 {
-        return "\(subject), and does not recover" + DryRunSummary.chanceNote(row.unrecoveredRunCount, of: row.samples.count)
+        return "\(subject), and does not recover"
+          + DryRunSummary.chanceNote(row.unrecoveredRunCount, of: row.samples.count)
       }
       let lost = row.isPort ? ", at most \(Int(row.lost.max)) at \(section.plan.spec.rate) a second" : ""
       return "\(subject) for \(Percentiles(measures.map(\.outages.length.inSeconds)).rangeText) s\(lost)\(chance)"

@@ -17,7 +17,9 @@ final class ExperimentDockerCLIEnvironment: CLIHost {
   var generatedFiles: SortedMap<String, [String]> = [:]
   private(set) var missingFiles: [String] = []
   private(set) var unsetVariables: [String] = []
-  private var errors: [UInt8] = []
+  private(set) var errors: [UInt8] = []
+  /// What docker reads from its standard input.
+  var standardInput: [UInt8]?
 
   /// Creates the environment in which the built-in docker CLI runs. If `engine` is nil, the CLI can only read stack
   /// files, and any missing files and variables are recorded.
@@ -74,7 +76,7 @@ final class ExperimentDockerCLIEnvironment: CLIHost {
   }
 
   func write(_ bytes: [UInt8], to stream: CLIStandardStream) { if stream == .error { errors += bytes } }
-  func readInput() -> [UInt8]? { nil }
+  func readInput() -> [UInt8]? { standardInput.take() }
   func isTerminal(_ stream: CLIStandardStream) -> Bool { false }
   var terminalSize: (columns: Int, rows: Int)? { nil }
   var workingDirectory: String { input.recorded.workingDirectory }

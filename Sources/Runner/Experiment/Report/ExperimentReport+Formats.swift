@@ -27,7 +27,7 @@ extension ExperimentReport {
       "assumed": .stringArray(assumptions),
       "images": .array(imageLines.isEmpty ? [] : images), "imageAdvice": .string(imageAdvice),
       "notCovered": .stringArray(gaps),
-      "realPrograms": realPrograms?.json ?? [],
+      "engineVersionWarnings": .stringArray(engineVersionWarnings), "realPrograms": realPrograms?.json ?? [],
     ]
     return dryRun.map { .object(($0.json.fields ?? []) + (report.fields ?? [])) } ?? report
   }

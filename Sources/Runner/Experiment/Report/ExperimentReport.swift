@@ -177,11 +177,19 @@ package struct ExperimentReport {
   }
 
   /// The titled lists that only some kinds of report have.
-  var extraLists: [(title: String, lines: [String])] { dryRun.map(lists(of:)) ?? (realPrograms?.sections ?? []).map { ($0.title, $0.lines) } }
+  var extraLists: [(title: String, lines: [String])] {
+    let own = dryRun.map(lists(of:)) ?? (realPrograms?.sections ?? []).map { ($0.title, $0.lines) }
+    if engineVersionWarnings.isEmpty { return own }
+    return [(ExperimentPlan.engineVersionTitle, engineVersionWarnings)] + own
+  }
+
+  var engineVersionWarnings: [String] { mergeLinesAcrossVariants(\.engineVersionWarnings) }
 
   var assumptions: [String] {
     if dryRun?.isLab == true { return [] }
-    return mergeLinesAcrossVariants { $0.assumptions.filter { realPrograms?.inapplicableAssumptions.contains($0) != true } }
+    return mergeLinesAcrossVariants {
+      $0.assumptions.filter { realPrograms?.inapplicableAssumptions.contains($0) != true }
+    }
   }
 
   /// The lines of the report's "Not covered" section.
@@ -217,11 +225,15 @@ package struct ExperimentReport {
   }
 
   var headline: String {
-    if let dryRun { return "Plan of `\(dryRun.command)` on \(dryRun.source), \(formatCount(seeds.count, noun: "seed"))." }
+    if let dryRun {
+      return "Plan of `\(dryRun.command)` on \(dryRun.source), \(formatCount(seeds.count, noun: "seed"))."
+    }
     let clusters = mergeLinesAcrossVariants {
       ["\(formatCount($0.spec.managers, noun: "manager")) and \(formatCount($0.spec.workers, noun: "worker"))"]
     }
-    let stacks = mergeLinesAcrossVariants { $0.spec.stacks.flatMap(\.files) }
+    let stacks = mergeLinesAcrossVariants { plan in
+      [plan.spec.capturedFile].compactMap { $0 } + plan.spec.stacks.flatMap(\.files)
+    }
     return
       "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, noun: "scenario")), \(formatCount(seeds.count, noun: "seed")) each."
   }
@@ -234,7 +246,9 @@ package struct ExperimentReport {
       let line = (sharing.count == 1 && dryRun == nil ? sharing[0].title + ": " : "") + reason
       if !undecided.contains(line) { undecided.append(line) }
     }
-    let reasons = sections.flatMap { section in section.breaches.map { dryRun == nil ? "\(section.title): \($0)" : $0 } } + undecided
+    let reasons =
+      sections.flatMap { section in section.breaches.map { dryRun == nil ? "\(section.title): \($0)" : $0 } }
+      + undecided
     return switch verdict {
     case .failed where dryRun?.commandError != nil: ("Failed: the command would fail.", reasons)
     case .failed: ("Failed: a threshold was broken.", reasons)

@@ -136,7 +136,8 @@ final class ScenarioExecutor {
     {
       return true
     }
-    return since >= Self.usualWindow && !monitor.isProgressing && tracker?.isBusy != true || since >= Self.longestRecovery
+    return since >= Self.usualWindow && !monitor.isProgressing && tracker?.isBusy != true
+      || since >= Self.longestRecovery
   }
 
   private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
@@ -246,8 +247,12 @@ final class ScenarioExecutor {
       switch fault {
       case .task, .fullDisk, .skew: break
       case .partition(let some, let others):
-        func managerCount(in hosts: [HostID]) -> Int { 
-          hosts.count { scenario.isDryRun ? backend.faultContext.role(of: $0) ?? .worker != .worker : $0.index < plan.cluster.managers } }
+        func managerCount(in hosts: [HostID]) -> Int {
+          hosts.count {
+            scenario.isDryRun
+              ? backend.faultContext.role(of: $0) ?? .worker != .worker : $0.index < plan.cluster.managers
+          }
+        }
         let minority = managerCount(in: some) > managerCount(in: others) ? others : some
         victims.formUnion(minority)
         impact.lostNodes.formUnion(minority.map { backend.firstNodeNames[$0.index] })
