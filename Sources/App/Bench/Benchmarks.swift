@@ -102,7 +102,15 @@ enum Benchmarks {
       BenchmarkRunner.Benchmark(key: key, summary: "`up` after a kill, \(age) old", unit: .seconds) {
         try readMeasurement(fromScript: "resume.py", arguments: key)
       }
-    } + traffic + page
+    } + restores + traffic + page
+  }
+
+  private static var restores: [BenchmarkRunner.Benchmark] {
+    [(100, "100 nodes and 1,000 tasks"), (1_000, "1,000 nodes and 10,000 tasks")].map { nodes, size in
+      BenchmarkRunner.Benchmark(key: "restore-\(nodes)", summary: "`up --from` a captured swarm of \(size), CPU", unit: .seconds) {
+        try readMeasurement(fromScript: "restore.py", arguments: String(nodes))
+      }
+    }
   }
 
   /// The shell-quoted path of the `swarmlab` binary next to this one.

@@ -66,14 +66,8 @@ extension InProcessBackend: ExperimentBackend {
   package func mayHaveLostRequestsSinceLastCall() -> Bool { exchange(&mayHaveNewOutput, with: false) }
 
   package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {
-    let url =
-      "\(probe.onlyConnects == true ? "tcp" : "http")://\(simulation.world.plan.nodes[entryNode.index].ip):\(probe.port)\(probe.path)"
-    let arguments =
-      [
-        "load", url, "--list-losses", "--rate=\(probe.rate)", "--timeout=\(probe.timeout)",
-      ] + (probe.needsSuccess ? ["--needs-success"] : [])
-    return SimulatedAvailabilityProbe(
-      simulation.startCommand(arguments + (probe.hostHeader.map { ["--host=\($0)"] } ?? []), at: .outside), on: self)
+    let command = probe.loadCommand(address: simulation.world.plan.nodes[entryNode.index].ip)
+    return SimulatedAvailabilityProbe(simulation.startCommand(command, at: .outside), on: self)
   }
 }
 
@@ -89,9 +83,7 @@ private final class SimulatedAvailabilityProbe: RunningProbe {
   func takeLostRequests() -> [(number: Int, outcome: ProbeFailure)] {
     if backend.simulation[response: id].report.output.isEmpty { return [] }
     return exchange(&backend.simulation[response: id].report.output, with: []).compactMap { _, line in
-      let digits = line.prefix { $0 != UInt8(ascii: " ") }
-      let text = String(decoding: line.dropFirst(digits.count + 1).dropLast(), as: UTF8.self)
-      return Int(String(decoding: digits, as: UTF8.self)).map { ($0, ProbeFailure(parsing: text)) }
+      AvailabilityProbe.parseLostRequest(line)
     }
   }
 

@@ -1,3 +1,4 @@
+import Capture
 import DockerCLI
 import Engine
 import EngineTypes
@@ -23,10 +24,11 @@ struct StackPrerequisites: Sendable {
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
 
   /// Collects what must exist before the stacks can be deployed. Pass false for `reachesNodes` on real nodes, whose
-  /// files must never be changed.
+  /// files must never be changed. The bind sources of `capturedServices` become placeholders, and the objects of
+  /// `captured` exist already.
   init(
     for stacks: [LoadedStack], _ input: ExperimentInputReader,
-    reachesNodes: Bool
+    reachesNodes: Bool, captured: CapturedSwarm?, capturedServices: [StackService]
   ) {
     let descriptions = stacks.map(\.definition)
     func externalObjects(
@@ -38,19 +40,28 @@ struct StackPrerequisites: Sendable {
       let made = entries.filter { $0.value["external"].bool != true }.map(\.key) + known
       return Set(entries.map(\.key)).subtracting(made).sorted()
     }
+    func names(of objects: [JSON]?) -> [String] { (objects ?? []).compactMap { $0["Name"].string ?? $0["Spec"]["Name"].string } }
     networks = externalObjects(
-      in: \.networks, excluding: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" })
-    secrets = externalObjects(in: \.secrets)
-    configs = externalObjects(in: \.configs)
+      in: \.networks, excluding: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" } + names(of: captured?.networks))
+    secrets = externalObjects(in: \.secrets, excluding: names(of: captured?.secrets))
+    configs = externalObjects(in: \.configs, excluding: names(of: captured?.configs))
     assumptions =
       networks.map { "external network \($0) is an overlay" }
       + secrets.map { "external secret \($0) holds a placeholder" }
       + configs.map { "external config \($0) holds a placeholder" }
     guard reachesNodes else { return }
     assumptions += externalObjects(in: \.volumes).map { "external volume \($0) is local to each node, and empty" }
-    createBindSources(of: stacks, reading: input)
+    let capturedPaths = capturedServices.flatMap(\.mounts).filter { $0.type == "bind" }.map(\.source)
+    createBindSources(
+      stacks.map { (Self.bindSources(of: $0.definition), $0.folder) } + [(capturedPaths, nil)], reading: input)
     assumptions += bindAssumptions
     collectExternalServers(of: descriptions)
+  }
+
+  private static func bindSources(of stack: MergedStackDefinition) -> [String] {
+    let binds = stack.services.values.flatMap { $0["volumes"].array ?? [] }.filter { $0["type"] == "bind" }
+    let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
+    return (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string)
   }
 
   private mutating func collectExternalServers(of stacks: [MergedStackDefinition]) {
@@ -75,13 +86,11 @@ struct StackPrerequisites: Sendable {
   }
 
   private mutating func createBindSources(
-    of stacks: [LoadedStack], reading input: ExperimentInputReader
+    _ sources: [(paths: [String], stackFolder: String?)], reading input: ExperimentInputReader
   ) {
     var tree = EnginePersistentState.freshMachine
-    for (stack, folder) in stacks.map({ ($0.definition, $0.folder) }) {
-      let binds = stack.services.values.flatMap { $0["volumes"].array ?? [] }.filter { $0["type"] == "bind" }
-      let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
-      for path in (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string).sorted() {
+    for (paths, folder) in sources {
+      for path in paths.sorted() {
         guard path.hasPrefix("/"), !tree.exists(path), !EnginePersistentState.isUnderSystemDirectory(path) else {
           continue
         }
@@ -93,7 +102,7 @@ struct StackPrerequisites: Sendable {
         }
         // Only files in the stack file's folder are assumed to exist on the nodes too.
         var budget = Self.copyLimit
-        if path.hasPrefix(folder + "/") || path == folder,
+        if let folder, path.hasPrefix(folder + "/") || path == folder,
           Self.tryCopyUserFiles(path, from: input, to: &tree, within: &budget)
         {
           let part = budget.files < 0 || budget.bytes < 0 ? "part of " : ""

@@ -28,6 +28,7 @@ struct CapturedNodeList {
     // Of two nodes with one name or address, the one that is up keeps it.
     let objects = swarm.nodes.sorted { Self.rank(of: $0) < Self.rank(of: $1) }
     for object in objects { nodes.append(try makeNode(object)) }
+    copyMinimumAPIVersion(of: swarm)
     let managers = nodes.filter(\.isManager)
     nodes = managers + nodes.filter { !$0.isManager }
     if managers.count > Self.managerLimit || nodes.count > InputLimits.nodes {
@@ -40,6 +41,17 @@ struct CapturedNodeList {
     for text in Set(objects.compactMap { $0["Description"]["Engine"]["EngineVersion"].string }).sorted() {
       if let note = EngineVersion(nearestTo: text)?.substitutionNote(for: text) { gaps.append(String(note.dropLast())) }
     }
+  }
+
+  /// Gives the oldest API version of the manager that was read to the managers of Docker 29, where operators lower it
+  /// for old clients.
+  private mutating func copyMinimumAPIVersion(of swarm: CapturedSwarm) {
+    let managers = nodes.indices.filter { nodes[$0].isManager && nodes[$0].flags.contains(EngineVersion.v29.daemonFlag) }
+    guard managers.contains(where: { nodes[$0].hostname == swarm.managerName }),
+      let flag = swarm.document["minAPIVersion"].string.map({ "--lab-min-api-version=" + $0 }),
+      (try? DaemonFlags(arguments: [flag])) != nil
+    else { return }
+    for index in managers { nodes[index].flags.append(flag) }
   }
 
   private static func rank(of object: JSON) -> (Int, Int, String) {
@@ -117,6 +129,10 @@ struct CapturedNodeList {
     SortedMap((object.fields ?? []).map { ($0.key, $0.value.string ?? "") })
   }
 
+  private static func version(in description: JSON) -> EngineVersion? {
+    EngineVersion(nearestTo: description["Engine"]["EngineVersion"].string ?? "")
+  }
+
   private static func machineFlags(_ description: JSON) -> [String] {
     let resources = description["Resources"]
     var flags: [String] = []
@@ -129,9 +145,8 @@ struct CapturedNodeList {
       let value = offer["Value"].string ?? String(offer["Value"].int ?? 0)
       flags.append("--node-generic-resource=\(offer["Kind"].string ?? "")=\(value)")
     }
-    let version = EngineVersion(nearestTo: description["Engine"]["EngineVersion"].string ?? "")
     let architecture = MachineArchitecture(name: description["Platform"]["Architecture"].string ?? "")
-    return flags + [version?.daemonFlag, architecture?.daemonFlag].compactMap { $0 }
+    return flags + [version(in: description)?.daemonFlag, architecture?.daemonFlag].compactMap { $0 }
   }
 
   private static func facts(_ description: JSON, name: String) -> [JSON.Field] {

@@ -39,9 +39,6 @@ struct RestorePlan: Sendable {
     let networks = Dictionary(swarm.networks.map { ($0["Id"].string ?? "", $0) }) { first, _ in first }
     stackServices = services.map { StackService($0, networks: networks, configFiles: configFiles) }
     gaps += services.flatMap(Self.gaps)
-    if swarm.swarm["Spec"]["CAConfig"]["ExternalCAs"].array?.isEmpty == false {
-      gaps.append("the swarm has an external certificate authority; here its managers sign")
-    }
   }
 
   var isAutolocked: Bool { swarm.swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"] == true }

@@ -62,6 +62,7 @@ package struct SteadyState: Sendable {
     view = try SwarmStateSnapshot(on: backend, at: manager, nodeNames: nodeNames)
     let selection = try UsableProbes(from: testProbes(plan.probes, on: backend), acceptsFailures: plan.restore != nil)
     probes = selection.probes
+    if plan.restore == nil { try plan.checkProxiesFindServices(usableProbes: selection.probes) }
     gaps = selection.gaps
     unmeasured = selection.unmeasured
     // The report has a section of its own on images.
