@@ -107,7 +107,9 @@ enum Benchmarks {
 
   private static var restores: [BenchmarkRunner.Benchmark] {
     [(100, "100 nodes and 1,000 tasks"), (1_000, "1,000 nodes and 10,000 tasks")].map { nodes, size in
-      BenchmarkRunner.Benchmark(key: "restore-\(nodes)", summary: "`up --from` a captured swarm of \(size), CPU", unit: .seconds) {
+      BenchmarkRunner.Benchmark(
+        key: "restore-\(nodes)", summary: "`up --from` a captured swarm of \(size), CPU", unit: .seconds
+      ) {
         try readMeasurement(fromScript: "restore.py", arguments: String(nodes))
       }
     }

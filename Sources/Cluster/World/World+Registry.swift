@@ -14,6 +14,7 @@ extension World {
   mutating func answerRegistryCalls(from host: HostID, into out: inout Outbox<EngineResponsePart>) {
     while self[host].engine.hasRegistryCalls {
       for call in drainRegistryCalls(of: host) {
+        if call.listsPlatforms { announceArchitectures(to: host) }
         let reply = performRegistryCall(call, from: host)
         if reply == .outsideLab, tryFetchImageViaRealDocker(call, from: host) { continue }
         let now = now

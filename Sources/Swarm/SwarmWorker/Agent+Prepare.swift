@@ -85,7 +85,7 @@ extension Agent {
         let outcome = captured.outcome(
           ofService: task.serviceSpec.value.name, image: written.image, commandLine: written.command + written.args,
           variables: written.env)
-        Engine.adaptToCapturedSwarm(&containerSpec, outcome: outcome)
+        engine.adaptToCapturedSwarm(&containerSpec, outcome: outcome)
       }
       let container = try engine.createContainer(containerSpec, at: now, into: &notices)
       tasks.update(id) { $0.container = container }

@@ -48,6 +48,8 @@ public struct CapturedEnvironment: Sendable, Equatable {
   public var descriptions: SortedMap<String, JSON> = [:]
   /// The programs of each service, by its name. A service has several while its tasks have different images.
   public var programs: SortedMap<String, [Program]> = [:]
+  /// The `Test` of each service's health check. It was written for the real program, and a model might fail it.
+  public var healthChecks: SortedMap<String, [String]> = [:]
 
   public init() {}
 
@@ -86,6 +88,7 @@ extension CapturedEnvironment {
       images[field.key] = entry
     }
     for field in json["descriptions"].fields ?? [] { descriptions[field.key] = field.value }
+    for field in json["healthChecks"].fields ?? [] { healthChecks[field.key] = strings(field.value) }
     for field in json["programs"].fields ?? [] {
       programs[field.key] = (field.value.array ?? []).map {
         Program(
@@ -112,6 +115,7 @@ extension CapturedEnvironment {
       "registries": .array(registries.map(JSON.string)),
       "images": .object(images.map { JSON.Field($0.key, encode($0.value)) }),
       "descriptions": .object(descriptions.map { JSON.Field($0.key, $0.value) }),
+      "healthChecks": .object(healthChecks.map { JSON.Field($0.key, .array($0.value.map(JSON.string))) }),
       "programs": .object(programs.map { JSON.Field($0.key, .array($0.value.map(encode))) }),
     ]
   }

@@ -8,7 +8,7 @@ extension Engine {
   /// The container label that holds the task's `CapturedEnvironment.Outcome`.
   private static let outcomeLabel: String = "swarmlab.captured"
   /// A command that no image has, so that the check passes while the container's server answers.
-  private static let hiddenHealthCheck: [String] = ["CMD", "hidden-by-the-capture"]
+  private static let standInHealthCheck: [String] = ["CMD", "captured-health-check"]
 
   /// Returns the real registry's reply to a pull; nil if the captured swarm does not use the image.
   public func capturedRegistryReply(for reference: ImageReference) -> RegistryReply? {
@@ -24,7 +24,7 @@ extension Engine {
         min(.hours(24), .nanoseconds(max(0, entry.healthCheck[key].int ?? 0)))
       }
       image.config.healthCheck = HealthCheck(
-        test: Self.hiddenHealthCheck, interval: duration("Interval"), timeout: duration("Timeout"),
+        test: Self.standInHealthCheck, interval: duration("Interval"), timeout: duration("Timeout"),
         startPeriod: duration("StartPeriod"), startInterval: duration("StartInterval"),
         retries: Int(entry.healthCheck["Retries"].int ?? 0))
     }
@@ -32,16 +32,17 @@ extension Engine {
   }
 
   /// Removes the settings of a task's container that need the real machine: its storage, log collectors and users.
-  public static func adaptToCapturedSwarm(_ spec: inout ContainerSpec, outcome: CapturedEnvironment.Outcome?) {
+  public func adaptToCapturedSwarm(_ spec: inout ContainerSpec, outcome: CapturedEnvironment.Outcome?) {
+    let capturedCheck = self.config.captured?.value.healthChecks[spec.task?.serviceName ?? ""]
     var config = spec.config.value
-    config.labels[outcomeLabel] = outcome?.rawValue
+    config.labels[Self.outcomeLabel] = outcome?.rawValue
     config.user = ""
     config.env = config.env.map { variable in
       guard let kept = HiddenValue(variable)?.kept, kept.contains("="), !kept.hasSuffix("=") else { return variable }
       return kept
     }
-    if config.healthCheck?.test.contains(where: { HiddenValue($0) != nil }) == true {
-      config.healthCheck?.test = hiddenHealthCheck
+    if let check = config.healthCheck, check.command != nil, check.test == capturedCheck {
+      config.healthCheck?.test = Self.standInHealthCheck
     }
     var host = spec.host.value
     host.groupAdd = nil

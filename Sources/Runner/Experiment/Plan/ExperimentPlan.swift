@@ -85,8 +85,9 @@ package struct ExperimentPlan: Sendable {
     probes = entryPoints.probes
     probesByName = Dictionary(entryPoints.probes.map { ($0.name, $0) }) { first, _ in first }
     unmeasured = entryPoints.unmeasured
-    supplies = StackPrerequisites(for: deployed + later, input, reachesNodes: !isReal, captured: spec.captured,
- capturedServices: (restore?.stackServices ?? []) + plannedServices)
+    supplies = StackPrerequisites(
+      for: deployed + later, input, reachesNodes: !isReal, captured: spec.captured,
+      capturedServices: (restore?.stackServices ?? []) + plannedServices)
     images = try StandInImagePlan(
       spec, images: isReal ? [] : all.map(\.image), application: application,
       standIns: Self.standInBehaviors(for: application, probes: probes), outsideServers: supplies.servers, input)

@@ -40,9 +40,13 @@ struct StackPrerequisites: Sendable {
       let made = entries.filter { $0.value["external"].bool != true }.map(\.key) + known
       return Set(entries.map(\.key)).subtracting(made).sorted()
     }
-    func names(of objects: [JSON]?) -> [String] { (objects ?? []).compactMap { $0["Name"].string ?? $0["Spec"]["Name"].string } }
+    func names(of objects: [JSON]?) -> [String] {
+      (objects ?? []).compactMap { $0["Name"].string ?? $0["Spec"]["Name"].string }
+    }
     networks = externalObjects(
-      in: \.networks, excluding: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" } + names(of: captured?.networks))
+      in: \.networks,
+      excluding: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" }
+        + names(of: captured?.networks))
     secrets = externalObjects(in: \.secrets, excluding: names(of: captured?.secrets))
     configs = externalObjects(in: \.configs, excluding: names(of: captured?.configs))
     assumptions =

@@ -46,7 +46,9 @@ struct CapturedNodeList {
   /// Gives the oldest API version of the manager that was read to the managers of Docker 29, where operators lower it
   /// for old clients.
   private mutating func copyMinimumAPIVersion(of swarm: CapturedSwarm) {
-    let managers = nodes.indices.filter { nodes[$0].isManager && nodes[$0].flags.contains(EngineVersion.v29.daemonFlag) }
+    let managers = nodes.indices.filter {
+      nodes[$0].isManager && nodes[$0].flags.contains(EngineVersion.v29.daemonFlag)
+    }
     guard managers.contains(where: { nodes[$0].hostname == swarm.managerName }),
       let flag = swarm.document["minAPIVersion"].string.map({ "--lab-min-api-version=" + $0 }),
       (try? DaemonFlags(arguments: [flag])) != nil

@@ -91,6 +91,7 @@ struct RestorePlan: Sendable {
       $0.object["Version"]["Index"].int ?? 0 < $1.object["Version"]["Index"].int ?? 0
     }) {
       environment.programs[service.name] = service.programs
+      environment.healthChecks[service.name] = service.container["Healthcheck"]["Test"].array?.compactMap(\.string)
       for program in service.programs {
         describe(program.image) { entry, reference in
           guard reference.digest != nil, reference.tag != nil || entry.digest == nil,
