@@ -24,7 +24,8 @@ public enum DaemonProcess {
       if given.isFlagEnabled("help") {
         printLine(DaemonOptionDefinition.usage, to: 1)
       } else if given.isFlagEnabled("version") {
-        printLine("Docker version \(DockerReleaseConstants.version), build \(DockerReleaseConstants.commit)", to: 1)
+        let release = given.runningVersion.release
+        printLine("Docker version \(release.number), build \(release.commit)", to: 1)
       } else {
         let folder = Files.absolutePath(".")
         try runDaemon { () throws(LabError) in

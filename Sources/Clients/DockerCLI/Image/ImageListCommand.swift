@@ -4,7 +4,7 @@ import SimBase
 /// `docker images`: lists the node's images, one row per tag.
 ///
 /// Source: docker/cli `cli/command/image/list.go`, `cli/command/formatter/image.go`. **Differs from Docker:** `--tree`
-/// has no effect in version 28.
+/// always has the layout of version 29.
 enum ImageListCommand {
   static let command = CLICommand(
     use: "ls [OPTIONS] [REPOSITORY[:TAG]]", short: "List images",
@@ -34,7 +34,7 @@ enum ImageListCommand {
     var query = filters.query
     if call.flags.boolValue("all") { query["all"] = "1" }
     let listsByName = call.session.release.cliListsImagesByName
-    let isTree = listsByName ? try allowsTree(call) : false
+    let isTree = listsByName || call.flags.boolValue("tree") ? try allowsTree(call) : false
     if isTree { query["manifests"] = "1" }
     var images = try call.session.daemonClient().get("/images/json", query: query).array ?? []
     if listsByName, !call.flags.boolValue("all"), !filters.contains("dangling") {

@@ -54,6 +54,8 @@ enum SystemDiskUsageCommand {
       if whole == -1 || shared == -1 { continue }
       used += whole - shared
     }
+    // From API 1.52 on, the engine says what can be reclaimed.
+    if !usage["ImageUsage"].isNull { used = size - (usage["ImageUsage"]["Reclaimable"].int ?? 0) }
     return makeUsageRow(
       type: "Images", totalCount: images.count, activeCount: images.count { ($0["Containers"].int ?? 0) > 0 },
       sizeBytes: size, reclaimableBytes: size - used)

@@ -25,7 +25,11 @@ enum SystemEventsCommand {
     }
     let format = call.flags.stringValue("format")
     var template: Template?
-    let type = GoType.structure(engineStructs["events.Message"])
+    let hasLegacyFields = !call.session.release.newestAPI.isAtLeast(minor: 52)
+    let fields = engineStructs["events.Message"].fields.filter {
+      hasLegacyFields || !["status", "id", "from"].contains($0.key)
+    }
+    let type = GoType.structure(GoStruct(name: "events.Message", fields: fields))
     if !format.isEmpty {
       do throws(TemplateError) {
         let parsed = try Template(format == "json" ? "{{json .}}" : format)

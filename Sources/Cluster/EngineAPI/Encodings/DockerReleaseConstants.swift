@@ -1,13 +1,8 @@
 import EngineTypes
 import Shell
 
-/// The version and build details that every simulated engine reports. They are those of the Docker release that the
-/// simulation imitates.
+/// The details that simulated engines report beside those of their ``EngineRelease``.
 public enum DockerReleaseConstants {
-  /// The engine's version.
-  public static let version = "28.5.2"
-  /// The engine's Git commit.
-  public static let commit = "89c5e8f"
   /// The kernel version of the simulated machines.
   public static let kernelVersion = ProcAndSysFiles.kernelRelease
   /// docker-init's version and commit. Distribution packages report no commit.

@@ -60,7 +60,9 @@ extension Image {
 
 extension JSONWriter {
   /// Writes an image as `GET /images/json` lists it. `sharedSize` is -1 if it was not requested.
-  mutating func writeImageSummary(_ view: ImageResponseModel, sharedSize: Int64, for version: APIVersion) {
+  mutating func writeImageSummary(
+    _ view: ImageResponseModel, sharedSize: Int64, manifestsOn engine: Engine? = nil, for version: APIVersion
+  ) {
     object { writer in
       writer.field("Containers", view.containers)
       if let date = view.image.foreignDate.flatMap({ Timestamp(rfc3339: $0) }) {
@@ -71,12 +73,40 @@ extension JSONWriter {
       writer.field("Id", "sha256:\(view.image.id)")
       if view.labels.isEmpty { writer.writeNullField("Labels") } else { writer.field("Labels", view.labels) }
       writer.field("ParentId", view.image.parentText)
+      if let engine, view.isInContainerd {
+        writer.writeObjectArray("Manifests", [view.image]) { $0.writeManifest(of: $1, on: engine) }
+      }
       writer.field("RepoDigests", view.digests)
       writer.field("RepoTags", view.tags)
       writer.field("SharedSize", sharedSize)
       writer.field("Size", view.image.size)
       // Before API 1.44, the size is repeated as `VirtualSize`.
       if version < APIVersion("1.44") { writer.field("VirtualSize", view.image.size) }
+    }
+  }
+
+  /// Writes the manifest of the one platform that an engine has of an image.
+  ///
+  /// **Differs from Docker:** the total leaves out the compressed layers, which a simulated engine does not keep.
+  private mutating func writeManifest(of image: Image, on engine: Engine) {
+    field("ID", image.digest)
+    object("Descriptor") { writer in
+      writer.field("mediaType", "application/vnd.oci.image.manifest.v1+json")
+      writer.field("digest", image.digest)
+    }
+    field("Available", true)
+    object("Size") { writer in
+      writer.field("Content", image.layers.reduce(UInt64(0)) { $0 + $1.downloadSize })
+      writer.field("Total", image.size)
+    }
+    field("Kind", "image")
+    object("ImageData") { writer in
+      writer.object("Platform") { writer in
+        writer.field("architecture", engine.architectureName(of: image))
+        writer.field("os", "linux")
+      }
+      writer.object("Size") { $0.field("Unpacked", image.size) }
+      writer.field("Containers", engine.containers.filter { $0.image == image.id }.map(\.id.description))
     }
   }
 
@@ -94,7 +124,7 @@ extension JSONWriter {
       if version < APIVersion("1.45") { writer.object("ContainerConfig") { $0.writeEmptyContainerConfig() } }
       if keepsEmpty || !image.dockerVersion.isEmpty { writer.field("DockerVersion", image.dockerVersion) }
       if keepsEmpty || !image.author.isEmpty { writer.field("Author", image.author) }
-      writer.field("Architecture", "amd64")
+      writer.field("Architecture", image.architecture ?? MachineArchitecture.default.rawValue)
       writer.field("Os", "linux")
       writer.field("Size", image.size)
       if version < APIVersion("1.44") { writer.field("VirtualSize", image.size) }

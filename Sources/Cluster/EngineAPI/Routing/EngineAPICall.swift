@@ -175,7 +175,7 @@ public enum ExecAPICall: Sendable {
 /// An Engine API call on images. The first string is the image's name or ID.
 public enum ImageAPICall: Sendable {
   /// Lists images.
-  case list(all: Bool, sharedSize: Bool, FilterArguments)
+  case list(all: Bool, sharedSize: Bool, manifests: Bool, FilterArguments)
   /// Inspects an image. `platform` is the unparsed `platform` query parameter.
   case inspect(String, platform: String)
   /// Returns an image's layer history.

@@ -17,15 +17,23 @@ extension EngineRouter {
         _ = try filters.parseBool(ofFilter: "dangling")
       }
       let query = input.query
-      return .image(.list(all: query.boolValue("all"), sharedSize: query.boolValue("shared-size"), filters))
+      let manifests =
+        input.version.isAtLeast(minor: 47) && query.boolValue("manifests")
+        || input.version.isAtLeast(minor: 54) && query.boolValue("identity")
+      return .image(
+        .list(all: query.boolValue("all"), sharedSize: query.boolValue("shared-size"), manifests: manifests, filters))
     },
     EngineAPIRoute("GET", "/images/search") { input throws(RequestDecodingError) in
       .image(.search(try input.rethrowingAsRouteError { () throws(APIError) in try ImageSearchRequest(input.query) }))
     },
     EngineAPIRoute("GET", "/images/get") { input throws(RequestDecodingError) in
-      .image(.save(input.query.allValues(ofParameter: "names")))
+      try input.refusePlatformSelection()
+      return .image(.save(input.query.allValues(ofParameter: "names")))
     },
-    EngineAPIRoute("GET", "/images/{*}/get") { input throws(RequestDecodingError) in .image(.save([input.name])) },
+    EngineAPIRoute("GET", "/images/{*}/get") { input throws(RequestDecodingError) in
+      try input.refusePlatformSelection()
+      return .image(.save([input.name]))
+    },
     EngineAPIRoute("GET", "/images/{*}/json") { input throws(RequestDecodingError) in
       .image(.inspect(input.name, platform: input.version < APIVersion("1.49") ? "" : input.query["platform"]))
     },
@@ -69,7 +77,10 @@ extension EngineRouter {
     EngineAPIRoute("POST", "/commit") { input throws(RequestDecodingError) in
       .image(.commit(ImageCommitRequest(input.query, changes: input.changes, config: try input.parseJSONBody())))
     },
-    EngineAPIRoute("POST", "/images/load") { input throws(RequestDecodingError) in .image(.load(input.request.body)) },
+    EngineAPIRoute("POST", "/images/load") { input throws(RequestDecodingError) in
+      try input.refusePlatformSelection()
+      return .image(.load(input.request.body))
+    },
     EngineAPIRoute("POST", "/build/cancel") { input throws(RequestDecodingError) in
       if input.query["id"].isEmpty { throw .refused(APIError(.invalidParameter, "build ID not provided")) }
       return .answered(.emptyResponse())
@@ -129,6 +140,12 @@ extension EngineRouter {
 }
 
 extension RequestParameterDecoder {
+  /// Refuses the list of platforms that API 1.52 added to saving and loading.
+  fileprivate func refusePlatformSelection() throws(RequestDecodingError) {
+    if query["platform"].isEmpty || !version.isAtLeast(minor: 52) { return }
+    throw .refused(APIError(.notImplemented, "swarmlab keeps one platform of each image: leave out --platform"))
+  }
+
   /// The Dockerfile instructions in the `changes` parameters, one per line.
   fileprivate var changes: [String] {
     query.allValues(ofParameter: "changes").flatMap { $0.split(separator: "\n").map(String.init) }

@@ -28,11 +28,12 @@ package struct DaemonOptionValues: Sendable, Equatable {
   }
 
   /// The version that the machine was set up with. Each upgrade adds another `--lab-engine-version`.
-  package var firstVersion: EngineVersion {
+  var firstVersion: EngineVersion {
     allValues(ofOption: "lab-engine-version").first.flatMap(EngineVersion.init(nearestTo:)) ?? .default
   }
 
-  private var runningVersion: EngineVersion {
+  /// The version that was installed last.
+  package var runningVersion: EngineVersion {
     self["lab-engine-version"].flatMap(EngineVersion.init(nearestTo:)) ?? .default
   }
 

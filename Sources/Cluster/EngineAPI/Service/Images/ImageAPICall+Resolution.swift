@@ -10,10 +10,11 @@ extension ImageAPICall {
     for version: APIVersion, on node: inout SwarmNode, at now: Instant
   ) throws(APIError) -> ResponseOrPendingOperation {
     switch self {
-    case .list(let all, let sharedSize, let filters):
+    case .list(let all, let sharedSize, let manifests, let filters):
       return .answer(
         try .listImages(
-          filters, includingIntermediate: all, withSharedSize: sharedSize, on: node.engine, at: now, for: version))
+          filters, includingIntermediate: all, withSharedSize: sharedSize, withManifests: manifests, on: node.engine,
+          at: now, for: version))
     case .inspect(let name, let platform):
       if let error = ImagePlatformParser.validationError(ofPlatformJSON: platform) { throw error }
       let image = try rethrowingAsAPIError { () throws(EngineError) in try node.engine.findImage(name) }
@@ -71,7 +72,8 @@ extension ImageReference {
 
 extension SimulatedAPIResponse {
   static func listImages(
-    _ filters: FilterArguments, includingIntermediate all: Bool, withSharedSize: Bool, on engine: Engine,
+    _ filters: FilterArguments, includingIntermediate all: Bool, withSharedSize: Bool, withManifests: Bool,
+    on engine: Engine,
     at now: Instant,
     for version: APIVersion
   ) throws(APIError) -> SimulatedAPIResponse {
@@ -80,7 +82,9 @@ extension SimulatedAPIResponse {
     if withSharedSize { for usage in engine.diskUsage.images { shared[usage.image.id] = usage.shared } }
     return .jsonResponse { writer in
       writer.array(images) { writer, view in
-        writer.writeImageSummary(view, sharedSize: shared[view.image.id].map { Int64($0) } ?? -1, for: version)
+        writer.writeImageSummary(
+          view, sharedSize: shared[view.image.id].map { Int64($0) } ?? -1, manifestsOn: withManifests ? engine : nil,
+          for: version)
       }
     }
   }
