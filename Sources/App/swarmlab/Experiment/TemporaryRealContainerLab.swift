@@ -25,6 +25,9 @@ struct TemporaryRealContainerLab {
     folder = try LabFolderLocator.current().labFolder(named: name)
     guard let settings = try options.makeRealEngineSettings(for: folder) else { return nil }
     self.settings = settings
+    for path in settings.shared {
+      CommandLineIO.writeError("Your programs may be killed while they write to \(path.printable).")
+    }
   }
 
   func makeExperiment() -> RealContainerExperiment {

@@ -10,6 +10,8 @@ package final class RealProgramObserver {
   /// The services that ran as models.
   private(set) var models: Set<String> = []
   private(set) var runningTasks: [RunningTaskSample] = []
+  /// The watched services of which no task has been seen running.
+  package private(set) var servicesNeverStarted: Set<String>
   /// The services that are expected to listen, each with the ports that its clients use.
   private var serverPorts: [String: Set<UInt16>] = [:]
   /// The services that were expected to listen, and have not done so within `firstListenTimeout`.
@@ -23,6 +25,7 @@ package final class RealProgramObserver {
   private static let connectionLimit: Int = 1_000
 
   init(of plan: ExperimentPlan) {
+    servicesNeverStarted = Set(plan.services)
     for name in plan.probes.flatMap(plan.requiredServices) { serverPorts[name] = [] }
     for probe in plan.probes {
       let ports = plan.application.facts[probe.service]?.service.ports ?? []
@@ -34,6 +37,7 @@ package final class RealProgramObserver {
   package func record(_ tasks: [RunningTaskSample]) {
     runningTasks = tasks
     for task in tasks {
+      servicesNeverStarted.remove(task.service)
       guard task.isReal else {
         models.insert(task.service)
         continue

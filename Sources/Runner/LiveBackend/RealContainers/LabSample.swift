@@ -18,6 +18,8 @@ import World
 package struct LabSample: Archivable {
   var counts: ReplicaCounts = ReplicaCounts(services: 0)
   var tasks: [RunningTaskSample] = []
+  /// An error of each service whose tasks keep failing before their program starts.
+  var startErrors: SortedMap<String, String> = [:]
   /// The following fields are filled only if the request asks for `details`.
   var faultTargets: SampledFaultTargets = SampledFaultTargets()
   var haveFaultsHadEffect: Bool = false
@@ -39,6 +41,7 @@ package struct LabSample: Archivable {
     var sample = LabSample()
     sample.counts = backend.countReplicas(of: services, from: observer)
     sample.tasks = world.sampleRunningTasks(activities: activities, from: observer)
+    sample.startErrors = world.repeatedStartErrors
     if request["details"] == true {
       sample.faultTargets = SampledFaultTargets(of: world)
       sample.haveFaultsHadEffect = backend.haveFaultsHadEffect
@@ -58,6 +61,7 @@ package struct LabSample: Archivable {
     a.archiveOptional(&counts.leader, blank: HostID(0)) { $0.field(&$1.number) }
     a.field(&counts.isUpdating)
     a.field(&tasks)
+    a.field(&startErrors)
     a.field(&faultTargets)
     a.field(&haveFaultsHadEffect)
     a.field(&unmodelled)
@@ -95,6 +99,19 @@ extension World {
       }
     }
     return tasks
+  }
+
+  fileprivate var repeatedStartErrors: SortedMap<String, String> {
+    guard let store = leaders.first.flatMap({ self[$0].store }) else { return [:] }
+    var errors: SortedMap<String, [String]> = [:]
+    for service in leaderServices {
+      let rejected = store.tasks(of: service.id).map(\.value.status).filter { $0.state == .rejected }
+      errors[service.spec.value.annotations.name] = rejected.map(\.error)
+    }
+    for container in hosts.flatMap({ self[$0].engine.containers }) where !container.state.error.isEmpty {
+      if let service = container.task?.value.serviceName { errors[service, default: []].append(container.state.error) }
+    }
+    return SortedMap(errors.filter { $0.value.count >= 3 }.map { ($0.key, $0.value[0]) })
   }
 
   private func isOnSwarmNetwork(_ address: IPv4Address, of host: HostID) -> Bool {

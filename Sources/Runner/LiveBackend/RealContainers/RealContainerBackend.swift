@@ -80,6 +80,9 @@ package final class RealContainerBackend: ExperimentBackend {
         throw .undecided("the lab is served by another build of swarmlab. Run the experiment again.")
       }
       observer.record(sample.tasks)
+      if let (service, reason) = sample.startErrors.first(where: { observer.servicesNeverStarted.contains($0.key) }) {
+        throw .undecided("\(service) cannot start: \(reason.printable)\nCorrect that, or add --ignore \(service).")
+      }
       lastSampleTime = elapsed
       return sample
     } catch {
