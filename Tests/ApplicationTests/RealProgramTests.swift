@@ -38,7 +38,9 @@ import Testing
     return try DescriptionCorrection(of: plan, by: measured, reading: input)
   }
 
-  @Test("the corrected YAML has a hidden need and the measured start-up time, and drops a false need") func yaml() throws {
+  @Test("the corrected YAML has a hidden need and the measured start-up time, and drops a false need") func yaml()
+    throws
+  {
     let correction = try correct(
       calls: [("s_front", "s_ledger")], answersWithout: ["s_ledger": Self.unavailable, "s_prices": nil])
     #expect(correction.differences.map(\.kind) == [.missingNeed, .falseNeed, .startup])
@@ -49,7 +51,9 @@ import Testing
     #expect(application["s_ledger"].startup == .seconds(7))
   }
 
-  @Test("a need behind another service is given to the one that connects, and a call back is no need") func chain() throws {
+  @Test("a need behind another service is given to the one that connects, and a call back is no need") func chain()
+    throws
+  {
     let correction = try correct(
       calls: [("s_front", "s_prices"), ("s_prices", "s_ledger"), ("s_ledger", "s_front")],
       answersWithout: ["s_front": .refused, "s_ledger": Self.unavailable, "s_prices": Self.unavailable])
@@ -58,7 +62,8 @@ import Testing
     #expect(correction.differences.map(\.kind) == [.missingCall, .missingNeed, .startup])
   }
 
-  @Test("a redirect does not disprove a need, and an outage without a connection is reported") func noEvidence() throws {
+  @Test("a redirect does not disprove a need, and an outage without a connection is reported") func noEvidence() throws
+  {
     let correction = try correct(
       calls: [], answersWithout: ["s_prices": .response(status: 302, phrase: "Found"), "s_ledger": .timedOut])
     #expect(correction.corrected.application["s_front"].needs == ["s_prices"])
@@ -72,11 +77,14 @@ import Testing
     report.addRealPrograms([correction], descriptions: [""])
     let texts = [report.text, report.summary(width: 200), report.csv, report.json.text]
     let markups = [report.markdown, report.html, report.junit]
-    for text in texts + markups { #expect(text.includes("listens after 7.0 s, not 2.0 s") && !text.includes("stand-in")) }
+    for text in texts + markups {
+      #expect(text.includes("listens after 7.0 s, not 2.0 s") && !text.includes("stand-in"))
+    }
     for text in markups { #expect(!text.includes("<b>Down")) }
   }
 
-  @Test("a server serves once it listens on its published port, and a service without clients at once") func counting() {
+  @Test("a server serves once it listens on its published port, and a service without clients at once") func counting()
+  {
     let observer = RealProgramObserver(of: plan)
     func count(_ service: String, ports: [UInt16], uptime: Duration = .seconds(1)) -> [Int] {
       var task = RunningTaskSample()

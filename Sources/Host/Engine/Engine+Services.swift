@@ -120,7 +120,11 @@ extension Engine {
   /// Makes the container's generic server listen on the target ports of its swarm service. Only containers of images
   /// that the simulator does not know run a generic server.
   mutating func bindFallbackServerToTargetPorts(_ ports: [RoutingMeshPort], of containerNumber: ContainerNumber) {
-    if ports.isEmpty || runsOnRealDocker(containerNumber) || !lookUpPersonaReadOnly(of: containerNumber).usesGenericServer { return }
+    if ports.isEmpty || runsOnRealDocker(containerNumber)
+      || !lookUpPersonaReadOnly(of: containerNumber).usesGenericServer
+    {
+      return
+    }
     let keepsAnyPort = standInBehavior(of: containerNumber) != nil
     let before = serversAndWorkers(of: containerNumber).map(\.port)
     memory.running.update(containerNumber) { run in

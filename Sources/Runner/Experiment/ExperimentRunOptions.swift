@@ -48,10 +48,7 @@ package struct ExperimentRunOptions: ParsableArguments {
   ) throws -> Int32 {
     try reports.checkPaths(and: fix, in: host)
     let plans = try options.makePlans(reading: input, usesRealEngines: isReal && !describe)
-    if let path = fix, plans[0].spec.stacks.flatMap(\.files).map(input.absolutePath).contains(input.absolutePath(path))
-    {
-      throw ExperimentError.badInput("--fix \(path) would replace a file of the stack: name a new file.")
-    }
+    try checkOutputs(against: plans, reading: input)
     if describe {
       host.write(
         Array(try plans[0].applicationDescriptionYAML(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
@@ -72,6 +69,10 @@ package struct ExperimentRunOptions: ParsableArguments {
   ) throws -> Int32 {
     try reports.checkPaths(and: nil, in: host)
     let plans = try options.makePlans(reading: input)
+    if plans.contains(where: { $0.spec.capturedFile != nil }) {
+      throw ExperimentError.badInput(
+        "a capture lacks the secrets and settings that real programs need: use -c stack.yml in place of --from.")
+    }
     if describe {
       let yaml = try experiment.describe(plans[0], seed: UInt64(seed), reading: input, simulate: simulate)
       host.write(Array(yaml.utf8), to: .output)
@@ -92,6 +93,21 @@ package struct ExperimentRunOptions: ParsableArguments {
     }
     if jobs ?? 1 > 1 { throw ValidationError("Real containers run one scenario at a time; leave out --jobs.") }
     if describe, seeds != nil { throw ValidationError("--describe measures the application once; leave out --seeds.") }
+  }
+
+  /// Throws if an output file would replace an input, or if `--fix` has no stack to override.
+  private func checkOutputs(against plans: [ExperimentPlan], reading input: ExperimentInputReader)
+    throws(ExperimentError)
+  {
+    let captures = plans.compactMap(\.spec.capturedFile).map(input.absolutePath)
+    for path in reports.paths + [fix].compactMap(\.self) where captures.contains(input.absolutePath(path)) {
+      throw .badInput("\(path) is the captured swarm, and would be replaced: name a new file.")
+    }
+    guard let fix else { return }
+    if plans[0].spec.stacks.isEmpty { throw .badInput("--fix writes an override for a stack file: add -c stack.yml.") }
+    if plans[0].spec.stacks.flatMap(\.files).map(input.absolutePath).contains(input.absolutePath(fix)) {
+      throw .badInput("--fix \(fix) would replace a file of the stack: name a new file.")
+    }
   }
 
   private func seedList(for plans: [ExperimentPlan], defaultCount: Int) -> [UInt64] {

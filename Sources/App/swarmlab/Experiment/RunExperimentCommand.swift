@@ -14,7 +14,11 @@ struct RunExperimentCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "experiment",
     abstract: "Test a stack against failures, and report what goes down, for how long and why.",
-    usage: "swarmlab experiment -c stack.yml [<options>]\nswarmlab experiment <file> [<options>]",
+    usage: """
+      swarmlab experiment -c stack.yml [<options>]
+      swarmlab experiment --from swarm.json [-c stack.yml] [<options>]
+      swarmlab experiment <file> [<options>]
+      """,
     discussion: """
       Infers what each service needs in order to answer, deploys the stack, and sends requests to every published port \
       and proxy route. It then runs these scenarios with several seeds: the loss of each node, of the leader and of \

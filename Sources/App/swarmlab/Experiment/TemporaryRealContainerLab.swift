@@ -60,7 +60,7 @@ struct TemporaryRealContainerLab {
 
   private func makeConfiguration(for seeded: SeededPlan) -> LabConfiguration {
     let cluster = seeded.plan.cluster
-    var catalog = seeded.plan.images.catalog
+    var catalog = seeded.plan.catalog
     // A preloaded stand-in would hide the real image, and a real program does not answer a stand-in that needs it.
     catalog.preloaded = []
     catalog.standIns = SortedMap(

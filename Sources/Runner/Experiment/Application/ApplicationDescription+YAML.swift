@@ -1,4 +1,5 @@
 import EngineTypes
+import LabFiles
 import OSSupport
 import SimBase
 
@@ -31,18 +32,37 @@ extension ExperimentPlan {
   }
 
   private var clusterAndStackLines: [String] {
-    var lines = ["cluster:", "  managers: \(spec.managers)", "  workers: \(spec.workers)"]
+    var lines = spec.capturedFile == nil ? ["  managers: \(spec.managers)", "  workers: \(spec.workers)"] : []
+    lines += machineLines
     var labels = SortedMap<String, [String]>()
     for label in spec.labels { labels[label.nodes, default: []].append("\(label.key)=\(label.value)") }
     if !labels.isEmpty {
       lines += ["  labels:"] + labels.map { "    \(Self.yamlScalar($0.key)): \(Self.yamlFlowList($0.value))" }
     }
-    lines += ["stacks:"] + spec.stacks.map { "  \(Self.yamlScalar($0.name)): \(Self.yamlFlowList($0.files))" }
+    if !lines.isEmpty { lines.insert("cluster:", at: 0) }
+    if let path = spec.capturedFile { lines.insert("from: " + Self.yamlScalar(path), at: 0) }
+    if !spec.stacks.isEmpty { lines.append("stacks:") }
+    lines += spec.stacks.map { "  \(Self.yamlScalar($0.name)): \(Self.yamlFlowList($0.files))" }
     if !application.ignored.isEmpty { lines.append("ignore: " + Self.yamlFlowList(application.ignored)) }
     if !spec.variables.isEmpty {
       lines += ["env:"] + spec.variables.map { "  \(Self.yamlScalar($0.key)): \(JSON.string($0.value).text)" }
     }
     return lines
+  }
+
+  /// The machines' settings. The key of each is the name of its `dockerd` flag without `--lab-`.
+  private var machineLines: [String] {
+    var settings = SortedMap<String, [(node: String, value: String)]>()
+    for node in cluster.nodes {
+      for match in spec.machines.flags(ofNode: node.name).compactMap({ $0.wholeMatch(of: /--lab-(.+?)=(.*)/) }) {
+        settings[String(match.1), default: []].append((Self.yamlScalar(node.name), Self.yamlScalar(String(match.2))))
+      }
+    }
+    return settings.map { key, entries in
+      let isUniform = entries.count == cluster.nodes.count && entries.allSatisfy { $0.value == entries[0].value }
+      let mapping = entries.map { "\($0.node): \($0.value)" }.joined(separator: ", ")
+      return "  \(key): " + (isUniform ? entries[0].value : "{\(mapping)}")
+    }
   }
 
   private static func yamlLine(for probe: AvailabilityProbe) -> String {
