@@ -1,4 +1,6 @@
 import ClusterControl
+import Engine
+import EngineTypes
 import Testing
 
 @testable import LabFiles
@@ -19,6 +21,17 @@ import Testing
     #expect(command.script == "docker node ls")
     #expect(command.expected == ["ID", "[exit 1]"])
     #expect(command.expectedLines == 7..<9)
+  }
+
+  @Test("engine-version applies to all machines or to named nodes, wherever it stands")
+  func engineVersions() throws {
+    #expect(try LabDocument("nodes: 1\nengine-version: 29\n").machineDefaults.engineVersion == .v29)
+    let head = "---\ndockerd:\n  node2: --firewall-backend iptables\nengine-version: {node2: '29'}\n"
+    let lab = try LabDocument(head + "nodes: 2\n---\n")
+    #expect(["node1", "node2"].map(lab.engineVersion) == [nil, .v29])
+    #expect(throws: LabFileError(line: 4, "engine-version: no node is called 'node2'. The nodes are node1.")) {
+      try LabDocument(head + "nodes: 1\n---\n")
+    }
   }
 
   @Test("front matter names the title, the machines, the seed and other prompts")

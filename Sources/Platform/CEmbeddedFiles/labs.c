@@ -122,6 +122,12 @@ static const EmbeddedFile labs[] = {
 {"114-global-services-and-jobs.lab.md", (Text){
 #embed "../../../labs/114-global-services-and-jobs.lab.md"
 , 0}},
+{"115-upgrading-docker.ko.lab.md", (Text){
+#embed "../../../labs/115-upgrading-docker.ko.lab.md"
+, 0}},
+{"115-upgrading-docker.lab.md", (Text){
+#embed "../../../labs/115-upgrading-docker.lab.md"
+, 0}},
 {"201-monday-morning.ko.lab.md", (Text){
 #embed "../../../labs/201-monday-morning.ko.lab.md"
 , 0}},

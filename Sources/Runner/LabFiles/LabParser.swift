@@ -8,7 +8,8 @@ import YAML
 /// Parses a lab file's Markdown: front matter, headings and fenced code blocks.
 ///
 /// Text outside code blocks is prose. The exceptions, in a lab without front matter, are the first heading, which
-/// gives the title, and a line `nodes: 4`. Code blocks of other kinds (`yaml`, `text`) are prose too.
+/// gives the title, and the lines `nodes: 4` and `engine-version: 29`.
+/// Code blocks of other kinds (`yaml`, `text`) are prose too.
 struct LabParser {
   private let lines: [String]
   private var at = 0
@@ -43,6 +44,9 @@ struct LabParser {
       }
       if !hasFrontMatter, line.hasPrefix("nodes:") {
         document.nodes = try parseNodes(line.dropFirst(6).trimmed(), line: at + 1)
+      }
+      if !hasFrontMatter, line.hasPrefix("engine-version:"), let setting = parseKeyValue(line) {
+        try addEngineVersion((at + 1, "*", setting.value))
       }
       at += 1
       document.prose.append(at)

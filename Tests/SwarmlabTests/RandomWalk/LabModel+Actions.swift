@@ -30,6 +30,7 @@ extension LabModel {
     case .nodeRestart: restartNode(action)
     case .slowNode: oneCommand(toggleSlowNode(action), after: before)
     case .grow: oneCommand(grow(), after: before)
+    case .upgrade: changeEngineVersion(action)
     case .stopAndUp: stopAndUp()
     case .killServer: killServer()
     case .rewindCommand: rewind(to: before.beforeLastCommand, "")
@@ -197,6 +198,15 @@ extension LabModel {
     if state.facts.removeValue(forKey: "slow \(node)") != nil { return ["swarmlab chaos heal \(node)"] }
     state.facts["slow \(node)"] = ""
     return ["swarmlab chaos slow \(node) 2ms"]
+  }
+
+  /// Upgrades a node to Docker 29, or downgrades it again.
+  private mutating func changeEngineVersion(_ action: WalkAction) -> [String]? {
+    guard let node = runningNode(action) else { return nil }
+    let isUpgraded = state.facts.removeValue(forKey: "engine \(node)") != nil
+    if !isUpgraded { state.facts["engine \(node)"] = "29.7.2" }
+    let script = isUpgraded ? "apt-get install -y --allow-downgrades docker-ce=5:28.*" : "apt-get upgrade -y"
+    return [inShell(of: node, script, variant: action.variant), Self.settle]
   }
 
   private mutating func grow() -> [String]? {

@@ -30,9 +30,10 @@ struct LabObserver {
     let status = try control.get("/status")
     var facts = try manager.map(swarmFacts) ?? [:]
     for bug in status["bugs"].array ?? [] { facts["broken invariant"] = bug.text }
-    for node in status["nodes"].array ?? [] {
+    for node in try control.get("/machines")["nodes"].array ?? [] {
       let name = node["name"].string ?? ""
       facts["node \(name)"] = node["up"].bool == true ? "up" : "down"
+      if node["engineVersion"] != "28.5.2" { facts["engine \(name)"] = node["engineVersion"].string ?? "" }
       facts.merge(try fileFacts(of: name)) { $1 }
     }
     for match in try control.get("/chaos").text.matches(of: /slow \w+/) { facts[String(match.output)] = "" }

@@ -7,7 +7,7 @@ import SimBase
 struct WalkAction: Equatable {
   enum Kind: CaseIterable {
     case swarmObject, volume, nodeFile, read, backUp, restore, lessonResponse
-    case nodeDown, nodeUp, nodeRestart, slowNode, grow
+    case nodeDown, nodeUp, nodeRestart, slowNode, grow, upgrade
     case stopAndUp, killServer
     case rewindCommand, rewindToInstant, undoRewind
     case fork, forkAtInstant, save, openSaved, switchLab
@@ -18,7 +18,7 @@ struct WalkAction: Equatable {
       case .swarmObject, .killServer: 7
       case .nodeFile, .volume, .read: 5
       case .nodeRestart, .nodeUp, .rewindCommand, .lessonResponse: 3
-      case .stopAndUp, .rewindToInstant, .undoRewind, .openSaved, .restore: 2
+      case .stopAndUp, .rewindToInstant, .undoRewind, .openSaved, .restore, .upgrade: 2
       default: 1
       }
     }

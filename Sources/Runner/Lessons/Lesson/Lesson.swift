@@ -20,6 +20,13 @@ package struct Lesson: Equatable, Sendable {
   /// A hash of the lesson's commands. It ignores the prose, so stored progress survives edits to the text.
   let commandHash: String
 
+  /// The first hashes of the built-in lessons whose commands were reworded, by their present hashes. Such a lesson has
+  /// the same steps as before, so the progress that was stored for it still holds.
+  private static let releasedHashes: [String: String] = [
+    // Lesson 110, which had traefik:v3.1.
+    "XpRi8fQ7s1teKf+R/Zn9GazwKfHwxD8AqFYHlIjOdA8=": "2vYo1G8Eav0LXLb6t0sRLzSvNaZX/tFiI7ImOEpyxyg="
+  ]
+
   package init(_ document: LabDocument, at path: String) {
     self.document = document
     self.path = path
@@ -32,7 +39,8 @@ package struct Lesson: Equatable, Sendable {
     }
     commands = commandsByItem.flatMap { $0 }
     let text = commandsByItem.map { $0.map { "\($0.machine.name) \($0.script)\n" }.joined() }.joined(separator: "\0")
-    commandHash = Base64.encode(SHA256.digest(text.utf8))
+    let hash: String = Base64.encode(SHA256.digest(text.utf8))
+    commandHash = Self.releasedHashes[hash] ?? hash
   }
 
   /// Loads the built-in lesson with this file name, or returns nil if there is none.
