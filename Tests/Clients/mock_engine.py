@@ -3,6 +3,7 @@
 Each request becomes a line of LOG, which is created once the socket listens. It ends with the process that started it.
 """
 
+import base64
 import json
 import os
 import platform
@@ -42,8 +43,9 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         path, _, query = re.sub(r"^/v1\.\d+", "", self.path).partition("?")
+        login = base64.urlsafe_b64decode(self.headers.get("X-Registry-Auth", "")).decode()
         with open(sys.argv[2], "a") as log:
-            print(self.command, path, body.decode() if body.startswith(b"{") else "", file=log)
+            print(self.command, path, body.decode() if body.startswith(b"{") else login, file=log)
         status, document = response(path, query, body)
         text = json.dumps(document).encode()
         self.send_response(status)

@@ -18,10 +18,12 @@ import YAML
       faults:
         kill: {inject: "stop {node} ${HOME} {{.ID}}", undo: "start {address}"}
       """, path: "x.yml")
-    #expect(file.nodes[0].engine == .unix("/run/a.sock"))
-    guard case .command(let words) = file.nodes[1].engine else { throw YAMLFileError("x.yml", line: nil, "no ssh") }
+    #expect(file.nodes[0].engine.address == .unix("/run/a.sock"))
+    guard case .command(let words) = file.nodes[1].engine.address else {
+      throw YAMLFileError("x.yml", line: nil, "no ssh")
+    }
     #expect(words.suffix(7) == ["-p", "2222", "--", "me@b.example", "docker", "system", "dial-stdio"])
-    #expect(file.nodes[2].engine == .command(["relay", "c"]))
+    #expect(file.nodes[2].engine.address == .command(["relay", "c"]))
     #expect(file.nodes.map { $0.faults[.kill]?.undo } == ["start {address}", "back", "start {address}"])
     #expect(!file.allowsHostAccess)
   }

@@ -37,6 +37,24 @@ struct RealEngineSafetyTests {
       ])
   }
 
+  @Test("a pull has the client's login or that of the user's helper, and the lab stores neither") func pulls() throws {
+    let found = try lines(
+      of: """
+        mkdir -p helpers .docker; PATH=$HOME/helpers:$PATH
+        echo '{"Username": "me", "Secret": "CANARY-helper"}' > answer
+        printf '#!/bin/sh\\ngrep -qx b.test && cat "$HOME/answer"' > helpers/docker-credential-test; chmod +x helpers/*
+        echo '{"credHelpers": {"b.test": "test"}}' > .docker/config.json
+        echo '{"auths": {"a.test": {"auth": "'$(printf me:CANARY-client | base64)'"}}}' > other/config.json
+        up
+        for registry in a b c; do docker --config other pull $registry.test/app >&2 || true; done
+        grep -o 'CANARY-[a-z]*' requests
+        docker --config other service create -d --with-registry-auth a.test/app >&2
+        stored() { grep -rqF "$(printf '{"username":"me","password":"%s' "$1" | base64)" "$SWARMLAB_HOME/labs"; }
+        for start in CANARY- '[hidden'; do if stored "$start"; then echo "stored $start"; fi; done
+        """)
+    #expect(found == ["CANARY-client", "CANARY-helper", "stored [hidden"])
+  }
+
   @Test("a login is checked by the real engine, unless its registry is in the lab") func login() throws {
     let found = try lines(
       of: """

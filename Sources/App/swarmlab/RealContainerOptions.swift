@@ -1,6 +1,7 @@
 import ArgumentParser
 import Engine
 import EngineTransport
+import EngineTypes
 import LabClient
 import LabStore
 import OSSupport
@@ -25,7 +26,7 @@ struct RealContainerOptions: ParsableArguments {
   var realImage: [String] = []
   @Option(
     help: ArgumentHelp(
-      "The real engine, as a socket path, a tcp:// address or a context. (default: the one that docker uses)",
+      "The real engine, as a socket path, a tcp:// or ssh:// address or a context. (default: the one that docker uses)",
       valueName: "host"))
   var engine: String?
   @Option(help: ArgumentHelp("Let real containers bind-mount this folder. Can be repeated.", valueName: "folder"))
@@ -57,14 +58,17 @@ struct RealContainerOptions: ParsableArguments {
   func makeRealEngineSettings(for folder: LabFolder) throws -> RealContainerSettings? {
     guard areWanted else { return nil }
     let stored = (try? folder.readConfiguration())?.real
-    let host = try resolveEngineHost(engine ?? stored?.host ?? defaultEngine)
+    let endpoint = try resolveEngine(stored: stored)
+    let host = endpoint.host
     if folder.folders.isLabHost(host) {
       throw LabError.refused(
         "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
     }
-    let settings = RealContainerSettings(
+    var settings = RealContainerSettings(
       host: host, choice: containers == .real ? .all : RealContainerSelector(patterns: realImage), shared: share,
       owner: stored?.owner ?? RealContainerSettings.ownerID(of: folder.absolutePath))
+    settings.verifiesTLS = endpoint.tls?.verifiesServer
+    settings.tlsFolder = endpoint.tls?.folder
     let binds = BindMountPolicy(settings, labSockets: folder.folders.socketFolders)
     for path in share where binds.pathExposesContainerEngine(path) {
       CommandLineIO.writeError(
@@ -73,20 +77,21 @@ struct RealContainerOptions: ParsableArguments {
     return settings
   }
 
-  private var defaultEngine: String {
-    let variables = ["DOCKER_HOST", "DOCKER_CONTEXT"].map { CommandLineIO.environmentVariable($0) }
-    let choices = variables + [DockerContext.currentName]
-    return choices.compactMap(\.self).first { !$0.isEmpty } ?? "default"
-  }
-
-  private func resolveEngineHost(_ text: String) throws -> String {
-    if text.hasPrefix("/") { return "unix://" + text }
-    let host = DockerContext(named: text)?.host ?? text
-    guard host.hasPrefix("unix:///") || host.hasPrefix("tcp://") else {
-      throw LabError.malformed(
-        "'\(host)' is not an engine that a lab can use: give a socket's absolute path, tcp://HOST:PORT without TLS, or a context "
-          + "that has one of these.")
+  private func resolveEngine(stored: RealContainerSettings?) throws(LabError) -> DockerEndpoint {
+    let endpoint: DockerEndpoint
+    do {
+      if let engine {
+        endpoint = try DockerClientSettings().endpoint(named: engine)
+      } else if let stored {
+        endpoint = try stored.endpoint()
+      } else {
+        endpoint = try DockerClientSettings().endpoint()
+      }
+    } catch { throw .malformed("that is not an engine that a lab can use: \(error.clause).") }
+    // The lab's server runs in another folder.
+    if case .unix(let path) = endpoint.address, !path.hasPrefix("/") {
+      throw .malformed("'\(endpoint.host)' is not an engine that a lab can use: give the socket's absolute path.")
     }
-    return host
+    return endpoint
   }
 }

@@ -45,7 +45,9 @@ final class RealSwarmLabFileRunner {
   /// Connects to the real Docker engines without changing their state, so that a lab file's checks can run on them.
   func connect(for document: LabDocument, seed: UInt64) throws -> RealSwarmBackend {
     try cleanUpLastRun()
-    return try RealSwarmBackend(file, for: document.nodes, hasDaemonFlags: !document.daemons.isEmpty, seed: seed)
+    let backend = try RealSwarmBackend(file, for: document.nodes, hasDaemonFlags: !document.daemons.isEmpty, seed: seed)
+    backend.reportOtherEngineVersions(than: document)
+    return backend
   }
 
   /// Connects to the engines, and brings them into the state in which the lab file begins.
@@ -53,11 +55,12 @@ final class RealSwarmLabFileRunner {
     try confirmAndPrepareSwarm(connect(for: document, seed: seed), managers: document.nodes.managers)
   }
 
-  /// Connects to the engines, and forms a swarm of these nodes.
+  /// Connects to the engines, and forms a swarm of these nodes for an experiment.
   func prepareBackend(_ nodes: InitialLabNodes, seed: UInt64) throws -> RealSwarmBackend {
     try cleanUpLastRun()
-    return try confirmAndPrepareSwarm(
-      RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed), managers: nodes.managers)
+    let backend = try RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed)
+    backend.sendsRegistryLogins = true
+    return try confirmAndPrepareSwarm(backend, managers: nodes.managers)
   }
 
   private func confirmAndPrepareSwarm(_ backend: RealSwarmBackend, managers: Int) throws -> RealSwarmBackend {
@@ -83,7 +86,7 @@ final class RealSwarmLabFileRunner {
     last = backend
   }
 
-  /// Cleans up after the last run. Throws if something could not be removed, or if the user interrupted the run.
+  /// Cleans up after the last run. Throws if something could not be removed or measured, or after Ctrl+C.
   func cleanUpLastRun() throws {
     guard let backend = last.take() else { return }
     backend.close()
@@ -94,6 +97,11 @@ final class RealSwarmLabFileRunner {
     }
     if backend.failure != nil {
       throw LabError.interrupted("interrupted; what the lab created is removed, and its faults are undone.")
+    }
+    if let name = backend.silentEngine {
+      throw LabError.undecided(
+        "cannot tell: the engine of \(name) stopped answering although no fault had stopped it, so its tasks could not "
+          + "be counted. Check the connection to it, and run the experiment again.")
     }
   }
 }

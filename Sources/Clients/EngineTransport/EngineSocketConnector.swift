@@ -69,14 +69,20 @@ package final class EngineSocketConnector: @unchecked Sendable {
   }
 
   func connect(completion use: @escaping (Result<EngineConnectionHandler, EngineUnreachableError>) -> Void) {
-    dial().assumeIsolated().flatMap { [self] in startTLSIfNeeded($0) }.flatMapThrowing {
+    openChannel(using: ClientBootstrap(group: Self.loop)).assumeIsolated().flatMapThrowing {
       try EngineConnectionHandler($0)
     }
     .whenComplete { [self] in use($0.mapError(makeUnreachableError)) }
   }
 
-  private func dial() -> EventLoopFuture<any Channel> {
-    let bootstrap = ClientBootstrap(group: Self.loop).channelOption(.allowRemoteHalfClosure, value: true)
+  /// Opens a new connection, on which nothing has been sent but the TLS handshake. Any thread may call it.
+  package func openChannel(using bootstrap: ClientBootstrap) -> EventLoopFuture<any Channel> {
+    dial(bootstrap.channelOption(.allowRemoteHalfClosure, value: true).channelOption(.autoRead, value: true))
+      .flatMap { [self] in startTLSIfNeeded($0) }
+      .flatMapErrorThrowing { [self] in throw makeUnreachableError(from: $0) }
+  }
+
+  private func dial(_ bootstrap: ClientBootstrap) -> EventLoopFuture<any Channel> {
     switch address {
     case .unix(let path): return bootstrap.connect(unixDomainSocketPath: path)
     case .tcp(let host, let port):
@@ -99,16 +105,17 @@ package final class EngineSocketConnector: @unchecked Sendable {
   }
 
   private func startTLSIfNeeded(_ channel: any Channel) -> EventLoopFuture<any Channel> {
-    guard let tls, case .tcp(let host, _) = address else { return Self.loop.makeSucceededFuture(channel) }
-    let handshake = Self.loop.makePromise(of: Void.self)
+    guard let tls, case .tcp(let host, _) = address else { return channel.eventLoop.makeSucceededFuture(channel) }
+    let handshake = channel.eventLoop.makePromise(of: Void.self)
     do {
       let handler = TLSHandler(client: try TLSSession(tls, peer: host), handshake: handshake)
-      try channel.pipeline.syncOperations.addHandler(handler)
+      try channel.pipeline.syncOperations.addHandler(handler, position: .first)
     } catch { handshake.fail(error) }
     return handshake.futureResult.map { channel }
   }
 
   private func makeUnreachableError(from error: any Error) -> EngineUnreachableError {
+    if let error = error as? EngineUnreachableError { return error }
     if let error = error as? TLSError { return EngineUnreachableError(reason: error.reason) }
     let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
     let message: String =

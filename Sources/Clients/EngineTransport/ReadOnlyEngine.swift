@@ -12,7 +12,8 @@ package final class ReadOnlyEngine {
   private var version: NegotiatedAPIVersion?
 
   private static let readableResources: Set<Substring> = [
-    "_ping", "info", "nodes", "services", "tasks", "networks", "secrets", "configs", "images", "distribution",
+    "_ping", "version", "info", "nodes", "services", "tasks", "networks", "secrets", "configs", "images",
+    "distribution",
   ]
   /// The API of Docker 20.10. Older ones leave out parts of a service's spec.
   private static let oldestVersion: String = "1.41"

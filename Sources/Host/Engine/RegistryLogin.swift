@@ -34,7 +34,17 @@ public struct RegistryLogin: Sendable {
     String(decoding: file, as: UTF8.self).split(whereSeparator: \.isNewline).contains { line in
       guard line.hasPrefix(user + ":") else { return false }
       let hash = line.dropFirst(user.count + 1)
-      return !hash.hasPrefix("{SHA}") || hash.dropFirst(5) == Base64.encode(SHA1.digest(password.utf8))
+      guard hash.hasPrefix("{SHA}") else { return true }
+      return HiddenValue(password)?.matches(String(hash)) ?? (hash == Self.htpasswdHash(of: password))
     }
+  }
+
+  /// Returns a short digest that a lab can store in place of a password, and that its registries accept as well.
+  public static func hide(password: String) -> String {
+    HiddenValue(hiding: htpasswdHash(of: password).utf8, salt: 0).text
+  }
+
+  private static func htpasswdHash(of password: String) -> String {
+    "{SHA}" + Base64.encode(SHA1.digest(password.utf8))
   }
 }

@@ -2,7 +2,8 @@
 extension CaptureSchema {
   static let file: CaptureSchema = [
     "kind": .text, "format": .number, "capturedAt": .text, "manager": .text, "blindSpots": texts, "swarm": swarm,
-    "nodes": .list(node), "services": .list(service), "tasks": .list(task), "networks": .list(network),
+    "minAPIVersion": .text, "nodes": .list(node), "services": .list(service), "tasks": .list(task),
+    "networks": .list(network),
     "secrets": .list(secret), "configs": .list(config), "images": .list(image),
   ]
 

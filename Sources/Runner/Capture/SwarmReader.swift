@@ -26,6 +26,7 @@ package struct SwarmReader {
   {
     let info = try fetch("/info")
     try checkIsManager(info)
+    let version = try get("/version")
     var listing = try readStableListing()
     listing.networks = try swarmNetworks(of: listing)
     let images = try readImages(of: listing.services)
@@ -35,6 +36,7 @@ package struct SwarmReader {
       "kind": CapturedSwarm.kind, "format": .int(CapturedSwarm.format),
       "capturedAt": .string(info["SystemTime"].string ?? SystemTimeSource.system.date().rfc3339),
       "manager": ownNode?["Description"]["Hostname"] ?? info["Name"],
+      "minAPIVersion": (try? JSON.parse(version.body))?["MinAPIVersion"] ?? .null,
       "blindSpots": .array(blindSpots.map(JSON.string)), "swarm": info["Swarm"]["Cluster"],
       "nodes": .array(listing.nodes), "services": .array(listing.services), "tasks": .array(listing.currentTasks),
       "networks": .array(listing.networks), "secrets": .array(listing.secrets), "configs": .array(listing.configs),

@@ -48,6 +48,12 @@ struct ParsedEngineRequest {
       + bodyValues(of: "binds").flatMap(\.strings).map { String($0.prefix { $0 != ":" }) }
   }
 
+  /// The image that the request makes a swarm look up in a registry or deploy; nil for other requests.
+  var deployedImage: String? {
+    if path.first == "distribution" { return reference }
+    return kind == .services ? body?["TaskTemplate"]["ContainerSpec"]["Image"].string : nil
+  }
+
   /// The image tags that the request creates.
   var newTags: [String] {
     if path == ["build"] { return query.allValues(ofParameter: "t") }

@@ -27,7 +27,7 @@ extension RealSwarmBackend {
         members.append(NodeEngineAssignment(name: name, labAddress: address, engine: engine, realAddress: real ?? ""))
       } catch {
         throw .refused(
-          "\(file.path): the engine of \(settings.name) cannot be reached: \(error.reason). Start it, or correct its line."
+          "\(file.path): the engine of \(settings.name) cannot be reached: \(error.clause). Start it, or correct its line."
         )
       }
     }

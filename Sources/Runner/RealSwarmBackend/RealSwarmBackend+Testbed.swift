@@ -10,6 +10,7 @@ extension RealSwarmBackend: ExperimentBackend {
   package var faultContext: any FaultInjectableCluster { faults.context }
   package var samplingInterval: Duration { .milliseconds(500) }
   package var haveFaultsHadEffect: Bool { true }
+  package var runsRealPrograms: Bool { true }
   package var unmodelled: [String] { [] }
 
   package func missingReplicaCauses(of service: String) -> [String] { [] }
@@ -28,17 +29,15 @@ extension RealSwarmBackend: ExperimentBackend {
 
   /// Counts replicas by listing each engine's containers. It cannot detect tasks that are not listening yet.
   package func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts {
-    func fetchList(from host: HostID, path: String) -> [JSON]? {
-      (try? members[host.index].engine.sendJSONRequest(method: "GET", path: path, timeout: .seconds(2)))?.array
-    }
     let reachable = members.indices.map { HostID($0) }.filter { host in
       !faults.stoppedHosts.contains(host)
         && (host == observer
           || !faults.active.contains { $0.fault == .cut(host) || $0.fault.blocksTraffic(between: host, and: observer) })
     }
+    polledLists = polledLists.filter { reachable.contains($0.key) }
     var replicaCounts = ReplicaCounts(services: services.count)
-    for container in reachable.flatMap({ fetchList(from: $0, path: "/containers/json") ?? [] })
-    where container["State"] == "running" {
+    for container in reachable.flatMap({ poll("/containers/json", at: $0) ?? [] }) where container["State"] == "running"
+    {
       guard let index = services.firstIndex(of: container["Labels"]["com.docker.swarm.service.name"].string ?? "")
       else { continue }
       let status = container["Status"].string ?? ""
@@ -48,11 +47,14 @@ extension RealSwarmBackend: ExperimentBackend {
         replicaCounts.services[index].serving += 1
       }
     }
-    let leader = fetchList(from: observer, path: "/nodes")?.first { $0["ManagerStatus"]["Leader"] == true }
+    let expectsAnswer = isLeaderUnaffected(reachable: reachable)
+    let nodes = poll("/nodes", at: observer, expectsAnswer: expectsAnswer)
+    lastManagers = nodes?.filter { !$0["ManagerStatus"].isNull } ?? lastManagers
+    let leader = nodes?.first { $0["ManagerStatus"]["Leader"] == true }
     replicaCounts.leader = reachable.first {
       members[$0.index].engine.firstInfo["Name"] == leader?["Description"]["Hostname"]
     }
-    guard replicaCounts.leader != nil, let objects = fetchList(from: observer, path: "/services?status=true") else {
+    guard replicaCounts.leader != nil, let objects = poll("/services?status=true", at: observer) else {
       return replicaCounts
     }
     for (index, name) in services.enumerated() {
@@ -66,5 +68,27 @@ extension RealSwarmBackend: ExperimentBackend {
       }
     }
     return replicaCounts
+  }
+
+  /// Returns an engine's latest answer. Without `expectsAnswer`, a fault may explain its silence, which then counts.
+  private func poll(_ path: String, at host: HostID, expectsAnswer: Bool = true) -> [JSON]? {
+    let list = expectsAnswer ? polledLists[host]?[path] ?? PolledList() : PolledList()
+    polledLists[host, default: [:]][path] = expectsAnswer ? list : nil
+    let waitsForFirstAnswer = expectsAnswer && !list.hasAnswered && silentEngine == nil
+    let engine = members[host.index].engine
+    list.refresh(
+      path: path, from: engine, on: self,
+      waitingAtMost: waitsForFirstAnswer ? PolledList.maximumAge : PolledList.sampleTimeout)
+    if expectsAnswer, list.isOutdated(at: now) { silentEngine = silentEngine ?? engine.name }
+    return list.elements
+  }
+
+  /// Returns whether the faults leave the last leader its quorum. If not, a manager's silence means that it has none.
+  private func isLeaderUnaffected(reachable: [HostID]) -> Bool {
+    let lost = members.indices.filter { !reachable.contains(HostID($0)) }.map { members[$0].engine.firstInfo["Name"] }
+    let lostManagers = lastManagers.filter { lost.contains($0["Description"]["Hostname"]) }
+    if lostManagers.contains(where: { $0["ManagerStatus"]["Leader"] == true }) { return false }
+    let blocksPort = faults.active.contains { [.blockPort, .rejectPort].contains($0.fault.verb) }
+    return !blocksPort && (lostManagers.isEmpty || 2 * lostManagers.count < lastManagers.count)
   }
 }

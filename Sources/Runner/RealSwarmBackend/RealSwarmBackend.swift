@@ -4,6 +4,7 @@ import EngineTransport
 import EngineTypes
 import OSSupport
 import SimBase
+import SimKernel
 import World
 
 /// The backend that runs a lab on real Docker engines, in real time. It uses only the Engine API, and undoes its
@@ -22,6 +23,17 @@ package final class RealSwarmBackend: ClusterBackend {
   package var summary: ClusterRunDiagnostics
   /// A message for each change that `close` could not undo.
   package private(set) var leftovers: [String] = []
+  /// Whether services are deployed with the user's registry logins. Experiments are; a lab file, which may be a
+  /// stranger's, is not.
+  package var sendsRegistryLogins: Bool = false
+  /// The first engine that an experiment could not measure, although no fault had stopped it.
+  package internal(set) var silentEngine: String?
+  /// The lists that an experiment samples, by node and path.
+  var polledLists: [HostID: [String: PolledList]] = [:]
+  /// The managers in the last list of nodes that an experiment got.
+  var lastManagers: [JSON] = []
+  /// The user's login for each registry, so that a credential helper is asked once.
+  private var logins: [String: [HTTPHeader]] = [:]
   var members: [NodeEngineAssignment] = []
   var ledger: EngineObjectCleanupTracker?
   private(set) lazy var faults: RealSwarmFaultInjector = RealSwarmFaultInjector(self)
@@ -97,11 +109,19 @@ package final class RealSwarmBackend: ClusterBackend {
       }
       request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
     }
+    if sendsRegistryLogins, let image = call.deployedImage { addLogin(forImage: image, to: &request) }
     let exchange = HostNameRewritingHTTPExchange(
       try engine.startRequest(request), by: names.inverse,
       outlivesClient: EngineObjectCleanupTracker.needsResponseForCleanup(call))
     ledger.recordRequest(call, at: engine, exchange: exchange)
     return exchange
+  }
+
+  private func addLogin(forImage image: String, to request: inout EngineRequest) {
+    let server = RegistryCredentialLookup.server(ofImage: image)
+    let login = logins[server] ?? DockerClientSettings().loginHeaders(forImage: image)
+    logins[server] = login
+    request.headers = request.headers.filter { login.value(of: $0.name) == nil } + login
   }
 
   package func perform(_ command: ControlCommand, for program: any CLIHost & InterruptibleWaiter) throws(LabError)

@@ -11,9 +11,7 @@ import YAML
 package struct RealSwarmConfigFile {
   package struct Node {
     package let name: String
-    package var engine: EngineAddress
-    package var credentials: DockerTLSCredentials?
-    package var verifiesTLS: Bool = true
+    package var engine: DockerEndpoint
     /// The IP address at which the other nodes reach this node.
     package var address: String?
     package var faults: [FaultVerb: FaultCommands] = [:]
@@ -67,11 +65,14 @@ package struct RealSwarmConfigFile {
     for (key, value) in pairs where !value.isNull {
       switch key {
       case "tls":
-        guard case .tcp = node.engine else { throw value.validationError("only a tcp:// host speaks TLS.") }
+        guard case .tcp = node.engine.address else { throw value.validationError("only a tcp:// host speaks TLS.") }
         let named = try value.stringValue().replacing(
           /^~(?=\/)/, with: CurrentProcess.environmentVariable(named: "HOME") ?? "~")
-        node.credentials = try Self.loadTLSCredentials(
-          in: named.hasPrefix("/") ? named : folder + "/" + named, from: value)
+        let tls = DockerEndpoint.TLSSettings(
+          folder: named.hasPrefix("/") ? named : folder + "/" + named,
+          verifiesServer: node.engine.tls?.verifiesServer ?? true)
+        do { _ = try tls.loadCredentials() } catch { throw value.validationError(error.clause + ".") }
+        node.engine.tls = tls
       case "address":
         node.address = IPv4Address(try value.stringValue())?.description
         if node.address == nil { throw value.validationError("write an IPv4 address, such as 192.168.1.10.") }
@@ -90,33 +91,17 @@ package struct RealSwarmConfigFile {
       if arguments.isEmpty {
         throw field.validationError("write a command, such as `docker exec -i \(name) docker system dial-stdio`.")
       }
-      return Node(name: name, engine: .command(arguments))
+      return Node(name: name, engine: DockerEndpoint(command: arguments))
     }
     let text = try field.stringValue()
-    let context = key == "context" ? DockerContext(named: text) : nil
-    if key == "context", context == nil {
-      throw field.validationError("there is no context '\(text)'; `docker context ls` lists them.")
+    // docker would take a plain name for tcp://NAME, but here it is more often meant as a context or for ssh.
+    if key == "host", !text.includes("://") {
+      throw field.validationError("'\(text)' is not a Docker host; begin it with unix://, tcp:// or ssh://.")
     }
-    guard let engine = try? EngineAddress(context?.host ?? text) else {
-      throw field.validationError(
-        "'\(context?.host ?? text)' is not a Docker host; write unix:///PATH, tcp://HOST:PORT or ssh://USER@HOST.")
-    }
-    var node = Node(name: name, engine: engine, verifiesTLS: context?.verifiesTLS ?? true)
-    if let folder = context?.tlsFolder { node.credentials = try loadTLSCredentials(in: folder, from: field) }
-    return node
-  }
-
-  private static func loadTLSCredentials(in folder: String, from field: YAMLField) throws(YAMLFileError)
-    -> DockerTLSCredentials
-  {
-    var texts: [String] = []
-    for path in ["ca", "cert", "key"].map({ "\(folder)/\($0).pem" }) {
-      do { texts.append(Files.exists(path) ? DecodedTextFile(try Files.read(path)).text : "") } catch {
-        throw field.validationError("\(error)")
-      }
-    }
-    if texts.allSatisfy(\.isEmpty) { throw field.validationError("\(folder) has no ca.pem, cert.pem or key.pem.") }
-    return DockerTLSCredentials(authority: texts[0], certificate: texts[1], privateKey: texts[2])
+    do {
+      let engine = try key == "host" ? DockerEndpoint(host: text) : DockerClientSettings().endpoint(ofContext: text)
+      return Node(name: name, engine: engine)
+    } catch { throw field.validationError(error.clause + ".") }
   }
 
   private static func parseFaultCommands(_ field: YAMLField) throws(YAMLFileError) -> [FaultVerb: FaultCommands] {

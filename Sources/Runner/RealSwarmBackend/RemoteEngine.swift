@@ -1,5 +1,4 @@
 import ClusterControl
-import EngineAPI
 import EngineTransport
 import EngineTypes
 import OSSupport
@@ -12,13 +11,12 @@ final class RemoteEngine {
   private(set) var firstInfo: JSON = .null
   private let endpoint: EngineSocketConnector
   private let scheduler: CooperativeScheduler
-  private var apiVersion: APIVersion?
+  private var apiVersion: NegotiatedAPIVersion?
 
   init(_ settings: RealSwarmConfigFile.Node, _ scheduler: CooperativeScheduler) throws(EngineUnreachableError) {
     self.settings = settings
     self.scheduler = scheduler
-    endpoint = try EngineSocketConnector(
-      settings.engine, credentials: settings.credentials, verifying: settings.verifiesTLS)
+    endpoint = try settings.engine.makeConnector()
   }
 
   var name: String { settings.name }
@@ -26,20 +24,16 @@ final class RemoteEngine {
   var wasManager: Bool { firstInfo["Swarm"]["ControlAvailable"].bool == true }
 
   func connect() throws(EngineUnreachableError) {
-    apiVersion = try sendJSONRequest(method: "GET", path: "/version")["ApiVersion"].string.flatMap { APIVersion($0) }
+    apiVersion = NegotiatedAPIVersion(pingResponse: try send(NegotiatedAPIVersion.ping))
     firstInfo = try sendJSONRequest(method: "GET", path: "/info")
     if firstInfo["Swarm"].isNull {
       throw EngineUnreachableError(reason: "the server at that address is not a Docker engine")
     }
   }
 
-  /// Starts a request, lowering its API version if the engine is older.
+  /// Starts a request, in an API version that the engine knows.
   func startRequest(_ request: EngineRequest) throws(EngineUnreachableError) -> any InFlightHTTPRequest {
-    var request = request
-    if let apiVersion, let requested = HTTPRequestTarget(request.target).version, requested > apiVersion {
-      request.target.replace("/v\(requested)/", with: "/v\(apiVersion)/", maxReplacements: 1)
-    }
-    return try endpoint.startExchange(request, signalling: scheduler.wakeup)
+    try endpoint.startExchange(apiVersion?.apply(to: request) ?? request, signalling: scheduler.wakeup)
   }
 
   /// Sends a request that the backend itself needs, rather than one from a lab command, and waits for the response. The
@@ -62,10 +56,12 @@ final class RemoteEngine {
 
   /// Sends a JSON request, and returns the JSON response. Returns `null` for status 404, and throws for other errors.
   @discardableResult
-  func sendJSONRequest(method: String, path: String, body: JSON? = nil, timeout limit: Duration = .seconds(30))
+  func sendJSONRequest(
+    method: String, path: String, body: JSON? = nil, headers: [HTTPHeader] = [], timeout limit: Duration = .seconds(30)
+  )
     throws(EngineUnreachableError) -> JSON
   {
-    let headers = body == nil ? [] : [HTTPHeader("Content-Type", "application/json")]
+    let headers = headers + (body == nil ? [] : [HTTPHeader("Content-Type", "application/json")])
     let response = try send(
       EngineRequest(method, path, headers: headers, body: Array((body?.text ?? "").utf8)), limit: limit)
     let answer = (try? JSON.parse(response.body)) ?? .null

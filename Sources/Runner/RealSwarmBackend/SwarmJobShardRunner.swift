@@ -1,5 +1,6 @@
 import ClusterControl
 import DockerCLI
+import EngineTransport
 import EngineTypes
 import OSSupport
 import SimBase
@@ -30,7 +31,7 @@ package final class SwarmJobShardRunner {
     do {
       engine = try RemoteEngine(file.nodes[0], backend.scheduler)
       try engine.connect()
-    } catch { throw .undecided("--on \(context): the engine cannot be reached: \(error.reason).") }
+    } catch { throw .undecided("--on \(context): the engine cannot be reached: \(error.clause).") }
     if !engine.wasManager {
       throw .undecided("--on \(context): that engine is not a swarm manager; name a manager's context.")
     }
@@ -73,7 +74,8 @@ package final class SwarmJobShardRunner {
         "Name": .string(name), "Mode": ["ReplicatedJob": ["MaxConcurrent": count, "TotalCompletions": count]],
         "TaskTemplate": ["ContainerSpec": container, "RestartPolicy": restart, "LogDriver": ["Name": "json-file"]],
       ]
-      try engine.sendJSONRequest(method: "POST", path: "/services/create", body: spec)
+      let login = DockerClientSettings().loginHeaders(forImage: image)
+      try engine.sendJSONRequest(method: "POST", path: "/services/create", body: spec, headers: login)
       defer { deleteObject(atPath: "/services/" + name) }
       return try collectTaskLogs(ofJob: name, shards: shards, output: output)
     } catch { throw backend.failure ?? .undecided("--on \(context): \(error.reason)") }

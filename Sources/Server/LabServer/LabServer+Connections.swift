@@ -4,6 +4,7 @@ import HTTP
 import LabStore
 import NIOCore
 import OSSupport
+import RealContainers
 import SimBase
 import SwarmNode
 
@@ -16,7 +17,9 @@ extension LabServer: HTTPService {
       return
     }
     routeToRealEngineOrSimulation(request, from: connection, on: node) { [self] in
-      submitEngineRequest(request, from: connection, to: node)
+      let hidden = request.hidingRegistryLogins
+      real?.rememberLogin(of: request, hiddenIn: hidden)
+      submitEngineRequest(hidden, from: connection, to: node)
     }
   }
 

@@ -27,8 +27,13 @@ struct ServiceAddressFinder {
   /// Returns the addresses in URLs, connection strings and `HOST:PORT`s. With `acceptsBareNames`, each element of a
   /// plain list counts too. Of a URL that leads outside the swarm, only the scheme is returned.
   func addresses(in text: String, acceptsBareNames: Bool) -> [String] {
+    guard text.includes("://") else { return addresses(inList: text, acceptsBareNames: acceptsBareNames) }
+    let otherWords = text.split(whereSeparator: \.isWhitespace).filter { !$0.includes("://") }
+    return addresses(inURLs: text) + addresses(inList: otherWords.joined(separator: " "), acceptsBareNames: false)
+  }
+
+  private func addresses(inURLs text: String) -> [String] {
     let pieces = text.split(separator: "://", omittingEmptySubsequences: false)
-    if pieces.count == 1 { return addresses(inList: text, acceptsBareNames: acceptsBareNames) }
     return zip(pieces, pieces.dropFirst()).flatMap { before, after -> [String] in
       let written = String(before.reversed().prefix(while: \.isLetter).reversed())
       let scheme = Self.schemes.contains(written) ? written : "tcp"

@@ -38,7 +38,8 @@ struct SettingAllowList {
       return value.includes("://") ? addresses.addresses(in: value, acceptsBareNames: false).joined(separator: " ") : ""
     }
     if Self.plainValues.contains(value.lowercased()) || Self.isSystemPath(value) { return value }
-    if name.ends(withOneOf: Self.numberWords), UInt16(value.trimmingPrefix(":")) != nil { return value }
+    let mayBeNumber = value.hasPrefix(":") || name.ends(withOneOf: Self.numberWords)
+    if mayBeNumber, UInt16(value.trimmingPrefix(":")) != nil { return value }
     let found = addresses.addresses(in: value, acceptsBareNames: name.suggestsHost)
     if found.joined(separator: ",") == value { return value }
     return (found + Self.clusterFragments.filter(value.includes)).joined(separator: ", ")

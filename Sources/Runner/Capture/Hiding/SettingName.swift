@@ -13,7 +13,9 @@ package struct SettingName {
     "pass", "pw", "secret", "token", "key", "cred", "auth", "salt", "cookie", "user", "login", "psk", "licen",
   ]
   /// Last words after which a name such as `AUTH_PORT` is no longer that of a credential.
-  private static let harmlessEndings: Set<Substring> = hostWords.union(["port", "file", "enabled", "method", "mode"])
+  private static let harmlessEndings: Set<Substring> = hostWords.union([
+    "service", "port", "file", "enabled", "method", "mode",
+  ])
 
   package init(_ name: some StringProtocol) { words = name.lowercased().split { !$0.isLetter } }
 

@@ -11,8 +11,12 @@ import SimBase
 
 /// The settings of a lab that runs real containers. They are fixed when the lab is created.
 public struct RealContainerSettings: Sendable, Equatable {
-  /// The real Docker engine's address: `unix://…` or `tcp://…`.
+  /// The real Docker engine's address: `unix://…`, `tcp://…` or `ssh://…`.
   public var host: String
+  /// Whether the engine's certificate is verified; nil without TLS.
+  public var verifiesTLS: Bool?
+  /// The folder of the certificates, which are read when they are needed and never copied into the lab.
+  public var tlsFolder: String?
   /// Selects the images whose containers run on the real engine.
   public var choice: RealContainerSelector
   /// The folders on the engine's host that containers may bind-mount.
@@ -42,12 +46,16 @@ public struct RealContainerSettings: Sendable, Equatable {
     self.init(
       host: host, choice: RealContainerSelector(patterns: stringArray("images")), shared: stringArray("shared"),
       owner: owner)
+    verifiesTLS = json["tlsVerify"].bool
+    tlsFolder = json["tlsFolder"].string
   }
 
   /// Writes the `real` object of `lab.json`.
   public func write(to writer: inout JSONWriter) {
     writer.object {
       $0.field("engine", host)
+      if let verifiesTLS { $0.field("tlsVerify", verifiesTLS) }
+      if let tlsFolder { $0.field("tlsFolder", tlsFolder) }
       $0.field("images", choice.patterns)
       $0.field("shared", shared)
       $0.field("owner", owner)

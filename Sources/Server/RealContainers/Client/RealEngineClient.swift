@@ -2,7 +2,6 @@ import Archives
 import EngineTypes
 import LabStore
 import NIOCore
-import NIOPosix
 import SimBase
 
 /// An error from the real Docker engine, or a failure to reach it.
@@ -17,16 +16,17 @@ public struct RealEngineError: Error, CustomStringConvertible {
   }
 }
 
-/// A client through which one lab uses the real Docker engine. Request paths have no API version prefix, so the engine
-/// applies its own API version.
+/// A client through which one lab uses the real Docker engine. Request paths are given without an API version.
 public struct RealEngineClient: Sendable {
   let settings: RealContainerSettings
   let lab: String
+  let connection: RealEngineConnection
   var owner: String { settings.owner }
 
   public init(_ settings: RealContainerSettings, lab: String) {
     self.settings = settings
     self.lab = lab
+    connection = RealEngineConnection(settings)
   }
 
   /// Sends a request and returns the JSON response. Throws on an error status.
@@ -60,14 +60,7 @@ public struct RealEngineClient: Sendable {
   @discardableResult
   func send(_ request: EngineRequest, timeoutSeconds: Int = 120) async throws -> [UInt8] {
     try await runOnNewThread {
-      var answer = EngineResponse(status: 502)
-      try LibCurl.shared.get().performTransfer(request, to: settings.host, timeoutSeconds: timeoutSeconds) { head in
-        answer = head
-        return true
-      } onBody: { bytes in
-        answer.body += bytes
-        return true
-      }
+      let answer = try connection.send(request, timeout: timeoutSeconds == 0 ? nil : .seconds(Int64(timeoutSeconds)))
       if answer.status >= 400 { throw answer.failure }
       return answer.body
     }
@@ -76,20 +69,16 @@ public struct RealEngineClient: Sendable {
   /// Sends an upgrade request and returns the hijacked connection.
   @RealContainerActor func openUpgradedConnection(
     _ request: EngineRequest, upgradeProtocol kind: String = "tcp", on loop: any EventLoop
-  )
-    async throws
-    -> DuplexStream
-  {
-    let socket = try await runOnNewThread { try LibCurl.shared.get().connectedSocketDescriptor(to: settings.host) }
-    let connection = try await DuplexStream(on: loop) { $0.withConnectedSocket(socket) }
+  ) async throws -> DuplexStream {
     var request = request
     request.headers += [HTTPHeader("Connection", "Upgrade"), HTTPHeader("Upgrade", kind)]
-    var answer = try await connection.send(request)
+    let (stream, head) = try await connection.openStream(for: request, on: loop)
+    var answer = head
     guard answer.status < 300 else {
-      while let more = await connection.read() { answer.body += more }
+      while let more = await stream.read() { answer.body += more }
       throw answer.failure
     }
-    return connection
+    return stream
   }
 }
 

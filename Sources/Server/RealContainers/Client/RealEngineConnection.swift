@@ -1,0 +1,102 @@
+import EngineAPI
+import EngineTransport
+import EngineTypes
+import LabStore
+import NIOConcurrencyHelpers
+import NIOCore
+import NIOPosix
+import SimBase
+
+/// A lab's way to its real engine. Any thread may use it.
+final class RealEngineConnection: Sendable {
+  private typealias Session = (connector: EngineSocketConnector, version: NegotiatedAPIVersion)
+
+  private let settings: RealContainerSettings
+  private let session: NIOLockedValueBox<Session?> = NIOLockedValueBox(nil)
+  /// The `X-Registry-Auth` values that clients have sent, by the hidden form that the simulation has of them.
+  private let clientLogins: NIOLockedValueBox<[String: String]> = NIOLockedValueBox([:])
+
+  init(_ settings: RealContainerSettings) {
+    self.settings = settings
+    // List the libraries that the sidecar needs before TLS loads others.
+    _ = SidecarImage.libraries
+    LibCurl.connections.withLockedValue { $0[settings.host] = self }
+  }
+
+  func send(_ request: EngineRequest, timeout: Duration?) throws -> EngineResponse {
+    try withSession { try $0.connector.send($0.version.apply(to: addingLogin(to: request)), timeout: timeout) }
+  }
+
+  /// Sends a request, and passes the response to the callbacks until one returns false.
+  func transfer(_ request: EngineRequest, onHead: (EngineResponse) -> Bool, onBody: ([UInt8]) -> Bool) throws {
+    try withSession {
+      try $0.connector.transfer($0.version.apply(to: request), timeout: nil, onHead: onHead, onBody: onBody)
+    }
+  }
+
+  /// Sends a request on a connection of its own, and returns that with the head of the response.
+  @RealContainerActor func openStream(for request: EngineRequest, on loop: any EventLoop) async throws -> (
+    stream: DuplexStream, head: EngineResponse
+  ) {
+    let session = try await runOnNewThread { try self.withSession { $0 } }
+    do {
+      let stream = try await DuplexStream(on: loop) { bootstrap in
+        // Only the TLS handshake reads unasked.
+        session.connector.openChannel(using: bootstrap).flatMap { channel in
+          channel.setOption(.autoRead, value: false).map { channel }
+        }
+      }
+      return (stream, try await stream.send(session.version.apply(to: request)))
+    } catch let error as EngineUnreachableError { throw describe(error) }
+  }
+
+  func rememberLogin(_ login: String, hiddenAs hidden: String) { clientLogins.withLockedValue { $0[hidden] = login } }
+
+  /// Gives a pull a real login in place of the hidden one: the one that the client sent, or else the user's own.
+  private func addingLogin(to request: EngineRequest) -> EngineRequest {
+    guard let hidden = request.header("X-Registry-Auth") else { return request }
+    var result = request
+    if let login = clientLogins.withLockedValue({ $0[hidden] }) {
+      result.headers = [HTTPHeader("X-Registry-Auth", login)]
+    } else {
+      result.headers = DockerClientSettings().loginHeaders(
+        forImage: HTTPRequestTarget(request.target).query["fromImage"])
+    }
+    return result
+  }
+
+  private func withSession<Value>(_ body: (Session) throws -> Value) throws -> Value {
+    do { return try body(session.withLockedValue { $0 } ?? startSession()) } catch let error as EngineUnreachableError {
+      throw describe(error)
+    }
+  }
+
+  private func describe(_ error: EngineUnreachableError) -> RealEngineError {
+    RealEngineError(
+      "the real engine at \(settings.host) does not answer (\(error.clause)): see that it runs and that you may use it")
+  }
+
+  private func startSession() throws -> Session {
+    let connector = try settings.endpoint().makeConnector()
+    let version = NegotiatedAPIVersion(
+      pingResponse: try connector.send(NegotiatedAPIVersion.ping, timeout: .seconds(40)))
+    session.withLockedValue { $0 = (connector, version) }
+    return (connector, version)
+  }
+}
+
+extension RealContainerSettings {
+  package func endpoint() throws(EngineUnreachableError) -> DockerEndpoint {
+    try DockerEndpoint(
+      host: host, tls: verifiesTLS.map { DockerEndpoint.TLSSettings(folder: tlsFolder, verifiesServer: $0) })
+  }
+}
+
+extension RealContainerRuntime {
+  /// Keeps a request's registry login in memory for the pulls that follow, as the simulation gets only `hidden`.
+  public nonisolated func rememberLogin(of request: EngineRequest, hiddenIn hidden: EngineRequest) {
+    guard let login = request.header("X-Registry-Auth"), let key = hidden.header("X-Registry-Auth"), key != login
+    else { return }
+    engine.connection.rememberLogin(login, hiddenAs: key)
+  }
+}

@@ -1,0 +1,79 @@
+import Capture
+import DockerCLI
+import EngineTypes
+import SimBase
+import Testing
+
+@Suite struct SwarmReaderTests {
+  @Test("no credential reaches the file, wherever it was") func credentials() throws {
+    let swarm = try FakeManager().capture()
+    #expect(!swarm.bytes.includes("CANARY") && !swarm.bytes.includes("Q0FOQVJZ"))
+    let content = try #require(swarm.configs[0]["Spec"]["Data"].string.flatMap(Base64.decode))
+    #expect(HiddenValue(bytes: content)?.matches("CANARY") == true)
+    #expect(try FakeManager().capture(includingConfigs: true).configs[0]["Spec"]["Data"] == "Q0FOQVJZ")
+  }
+
+  @Test("what placement and storage need is kept") func needs() throws {
+    let swarm = try FakeManager().capture()
+    #expect(swarm.nodes[0]["Spec"]["Labels"]["zone"] == "a" && swarm.nodes[0]["Spec"]["Labels"]["team"] == "red")
+    #expect(swarm.tasks.map { $0["ID"] } == ["t1"])
+    #expect(swarm.networks.map { $0["Name"] } == ["back", "host"])
+    #expect(swarm.images.map { $0.config["ExposedPorts"] } == [["6379/tcp": [:]]])
+    #expect(swarm.bytes.includes("\"cifs\"") && swarm.bytes.includes("\"addr=nas,"))
+  }
+
+  @Test("a service that crashes between any two requests is captured, with its last failure") func crashLoop() throws {
+    let manager = try FakeManager()
+    var count: Int64 = 0
+    manager.beforeRequest = { _, answers in
+      count += 1
+      answers["/tasks"] = .array(
+        (0...count).map { number in
+          [
+            "ID": .string("t\(number)"), "ServiceID": "s1", "Slot": 1,
+            "DesiredState": number == count ? "ready" : "shutdown",
+            "Status": ["State": number == count ? "ready" : "failed"],
+          ]
+        })
+      var node: JSON = answers["/nodes"]?[0] ?? .null
+      node[field: "Version"] = ["Index": .int(count)]
+      answers["/nodes"] = [node]
+    }
+    #expect(try manager.capture().tasks.map { $0["Status"]["State"] } == ["ready", "failed"])
+  }
+
+  @Test("a swarm that changes once is read again, and one that keeps changing is refused", arguments: [1, 100])
+  func changes(limit: Int64) throws {
+    let manager = try FakeManager()
+    var count: Int64 = 0
+    manager.beforeRequest = { path, answers in
+      guard path == "/tasks", count < limit, var service = answers["/services"]?[0] else { return }
+      count += 1
+      service[field: "Version"] = ["Index": .int(count)]
+      answers["/services"] = [service]
+    }
+    if limit == 1 {
+      #expect(try manager.capture().services[0]["Version"]["Index"] == 1)
+    } else {
+      #expect(errorMessage { try manager.capture() }.includes("last in service db"))
+    }
+  }
+
+  @Test(
+    "an engine that cannot describe the swarm is refused with the reason",
+    arguments: [
+      (
+        "/info", #"{"Swarm": {"LocalNodeState": "active", "RemoteManagers": [{"Addr": "10.0.0.1:2377"}]}}"#,
+        "at 10.0.0.1."
+      ),
+      ("/info", #"{"Swarm": {"LocalNodeState": "inactive"}}"#, "not part of a swarm"),
+      ("/info", #"{"Swarm": {"LocalNodeState": "locked"}}"#, "is locked"), ("/info", "{}", "not a Docker engine"),
+      ("/tasks", #"{"message": "The swarm does not have a leader."}"#, "lost its quorum"),
+      ("/secrets", "{}", "not a list"),
+    ])
+  func refusals(path: String, answer: String, reason: String) throws {
+    let manager = try FakeManager()
+    manager.answers[path] = try JSON.parse(answer)
+    #expect(errorMessage { try manager.capture() }.includes(reason))
+  }
+}
