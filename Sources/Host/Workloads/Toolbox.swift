@@ -59,7 +59,7 @@ extension Persona {
   /// The names of the image's tools and programs that the simulated shell does not implement, and so runs as external
   /// commands.
   var hostedTools: [String] {
-    StandardToolSet.hosted.filter { hasTool(named: $0) } + ownTools
+    StandardToolSet.hosted.filter { hasTool(named: $0) } + ownTools.filter { !ImageTools.applets.contains($0) }
       + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
   }
 }

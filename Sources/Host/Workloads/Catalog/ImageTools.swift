@@ -12,6 +12,9 @@ enum ImageTools {
 
   static func isLanguageImage(_ name: String) -> Bool { languages.contains(name) }
 
+  /// The listed tools that the simulated shell implements.
+  static let applets: Set<String> = ["envsubst", "htpasswd"]
+
   /// Tools that run an application, unless their first argument is one of `finiteActions`.
   static let launchers: Set<String> = [
     "flask", "gunicorn", "nodemon", "npx", "pm2-runtime", "pnpm", "serve", "uvicorn", "yarn", "yarnpkg",
