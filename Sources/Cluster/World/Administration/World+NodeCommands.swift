@@ -1,4 +1,5 @@
 import Engine
+import EngineTypes
 import Shell
 import SimBase
 import SimKernel
@@ -68,6 +69,7 @@ extension World {
     case "apt", "apt-cache", "apt-get", "apt-mark", "dpkg": return try runPackageCommand(&command)
     case "apk":
       throw command.unsupportedError("an upgrade", use: "a node's Docker is the package docker-ce of `apt-get`")
+    case "dockerd": return try runDockerd(command)
     case "ufw": return try runUFW(command)
     case "firewall-cmd": return try runFirewallCmd(command)
     case "netstat", "ss":
@@ -93,6 +95,33 @@ extension World {
 
   mutating func shutDownMachine(_ host: HostID, thenReboot rebooting: Bool) {
     applyFault(FaultParser.TimedFault(fault: .stop(host), duration: rebooting ? Self.rebootTime : nil))
+  }
+
+  /// Runs the forms of `dockerd` that start no daemon.
+  private func runDockerd(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
+    guard let options = try? ToolSyntax("v|version validate config-file=", maxOperands: 0).parse(command.arguments),
+      options.hasOption("v") || options.hasOption("validate")
+    else {
+      throw command.unsupportedError(
+        "this form", use: "there are --version and --validate; `systemctl start docker` starts the engine")
+    }
+    let version: EngineVersion = dockerVersion(of: command.host)
+    if options.hasOption("v") {
+      return NodeAdminCommandResult(
+        output: "Docker version \(version.release.number), build \(version.release.commit)\n")
+    }
+    let files: FileTree = self[command.host].engine.machineFiles
+    var arguments: [String] = [version.daemonFlag]
+    if let path = options["config-file"] {
+      guard path.hasPrefix("/"), files.readText(path) != nil else {
+        throw command.makeError("dockerd: cannot read \(path); give the absolute path of a file")
+      }
+      arguments.append("--config-file=\(path)")
+    }
+    do { _ = try DaemonFlags(arguments: arguments).mergingConfigFile(from: files) } catch {
+      throw command.makeError(error.text)
+    }
+    return NodeAdminCommandResult(error: "configuration OK\n")
   }
 
   private func runExportfs(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {

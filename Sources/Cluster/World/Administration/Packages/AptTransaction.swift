@@ -139,11 +139,14 @@ struct AptTransaction {
   }
 
   private mutating func addOtherPackage(_ name: String, version: String?) throws(NodeAdminCommandError) {
-    if ["docker", "docker.io", "docker-engine", "moby-engine"].contains(name) {
+    if ["docker", "docker-cli", "docker.io", "docker-engine", "moby-engine"].contains(name) {
       let advice: String = "a node's Docker is the package docker-ce, and \(name) does not replace it"
       if version != nil || options.hasOption("only-upgrade") { throw Self.error(advice) }
       notices += "swarmlab: \(advice)\n"
       return
+    }
+    if let meant = closestMatch(to: name, among: DockerPackage.allCases.map(\.rawValue), within: 2) {
+      throw Self.error("Unable to locate package \(name)\nswarmlab: did you mean \(meant)?")
     }
     if version != nil { notices += "swarmlab: the versions of \(name) are not modelled\n" }
     if database.isInstalled(name) {
