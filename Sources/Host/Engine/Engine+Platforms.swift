@@ -60,7 +60,9 @@ extension Engine {
       wanted = requested
     }
     // Every task pulls, so the common case skips the catalogue, all of whose images have amd64.
-    if wanted == architecture.rawValue, architecture == .amd64, config.library.value.userPersonas.isEmpty { return image }
+    if wanted == architecture.rawValue, architecture == .amd64, config.library.value.userPersonas.isEmpty {
+      return image
+    }
     var variant = image
     if let limited = limitedPlatforms(of: image, named: reference),
       !limited.architectures.contains(where: { $0.rawValue == wanted })

@@ -104,6 +104,9 @@ extension Engine {
       checkInFiles(files, of: containerNumber, at: now)
       if !files.isDirectory(directory) { throw .noWorkingDirectory(directory) }
     }
+    if !isMain, nodeDaemonFlags(of: containerNumber) != nil, NodeAdminCommands.parseAdminCommand(commandLine) != nil {
+      return .command(commandLine)
+    }
     let persona = persona(of: containerNumber).value
     let script = isMain ? persona.scriptArgument(in: commandLine) : nil
     var refusal = CommandLaunchError.notOnPath("")
@@ -132,9 +135,6 @@ extension Engine {
       if interpreter.isEmpty { return .program(persona.fallbackProgram) }
       commandLine = interpreter + [path] + commandLine.dropFirst()
       if let launch = try? persona.resolveCommand(commandLine, isMainProcess: isMain) { return launch }
-    }
-    if !isMain, nodeDaemonFlags(of: containerNumber) != nil, NodeAdminCommands.parseAdminCommand(commandLine) != nil {
-      return .command(commandLine)
     }
     throw refusal
   }

@@ -19,7 +19,7 @@ extension ImagePersonaLibrary {
     persona.toolbox = .busybox
     persona.extraTools = ["docker", "docker-compose"]
     persona.config.env = [
-      Persona.usualPath, "DOCKER_VERSION=28.5.2", "DOCKER_BUILDX_VERSION=0.29.1", "DOCKER_COMPOSE_VERSION=2.40.3",
+      Persona.usualPath, "DOCKER_BUILDX_VERSION=0.29.1", "DOCKER_COMPOSE_VERSION=2.40.3",
       "DOCKER_TLS_CERTDIR=/certs",
     ]
     guard hasEngine else {
@@ -47,8 +47,6 @@ extension ImagePersonaLibrary {
       .print("/certs/server/cert.pem: OK"), .writeError("Certificate request self-signature ok"),
       .writeError("subject=CN=docker:dind client"), .print("/certs/client/cert.pem: OK"),
       .print("iptables v1.8.11 (nf_tables)"), .writeError("level=info msg=\"Starting up\""),
-      .writeError(
-        "level=info msg=\"Docker daemon\" containerd-snapshotter=false storage-driver=overlay2 version=28.5.2"),
       .writeError("level=info msg=\"Daemon has completed initialization\""),
       .writeError("level=info msg=\"API listen on /var/run/docker.sock\""),
       .writeError("level=info msg=\"API listen on [::]:2376\""),

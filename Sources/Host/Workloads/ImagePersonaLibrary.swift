@@ -147,6 +147,7 @@ public struct ImagePersonaLibrary: Sendable {
     var persona = known
     persona.entryPoint = Persona.entryPoints[known.name]
     persona.ownTools = ImageTools.tools(ofImage: known.name)
+    if !persona.ownTools.isEmpty, known.toolbox == .debian { persona.ownTools += ImageTools.systemTools }
     return persona
   }
 }

@@ -127,7 +127,7 @@ extension Persona {
   {
     let name = LocallyBuiltImage.baseName(plain[0])
     if Persona.interpreters.contains(name), plain.count > 1 { return false }
-    if launchesApplication(plain) || ownTools.contains(name) { return false }
+    if ImageTools.launchers.contains(name) && hasTool(named: name) || ownTools.contains(name) { return false }
     if let file = image.findFile(plain[0]), file.bytes.starts(with: "#!".utf8) {
       let line = String(decoding: file.bytes.prefix { $0 != 0x0A }, as: UTF8.self)
       return ["sh", "bash", "ash", "dash"].contains { line.hasSuffix("/\($0)") || line.hasSuffix(" \($0)") }

@@ -41,6 +41,11 @@ extension Persona {
     return [entryPoint.program] + rest
   }
 
+  /// Returns the image's entrypoint script that a shell's command names; nil for any other command.
+  func entrypointScript(namedBy word: String) -> String? {
+    wrappers.first { word == $0 || word == "/usr/local/bin/" + $0 }
+  }
+
   private func entryPointPrependsProgram(toArgument argument: String, entryPoint: EntrypointScript) -> Bool {
     if argument.hasPrefix("-")
       || entryPoint.triggerArguments.contains(where: { $0 == argument || ($0.hasPrefix(".") && argument.hasSuffix($0)) }

@@ -20,7 +20,8 @@ extension Persona {
       persona.isAlpine = true
       persona.extraTools += StandardToolSet.busyboxOnly.sorted()
     } else if Persona.fullImages.contains(name), !tag.includes("slim") {
-      persona.extraTools += ["curl", "wget", "git", "make", "gcc", "perl"]
+      persona.extraTools += ["curl", "wget"]
+      persona.ownTools += ["g++", "gcc", "git", "make", "unzip"]
     }
     return persona
   }

@@ -9,13 +9,17 @@ extension Persona {
   public func canRunAsExternalCommand(_ commandLine: [String]) -> Bool {
     let name = LocallyBuiltImage.baseName(commandLine.first ?? "")
     return hasTool(named: name) || isServerCommandInUnknownImage(commandLine) || isListedToolOfUnknownImage(name)
+      || commandLine.first.flatMap(entrypointScript) != nil
   }
 
   /// Returns the program that simulates a command of the shell; nil if the engine must run or refuse the command.
   func simulatedProgram(for command: ExternalCommand, files: FileTree, isMainProcess isMain: Bool) -> Shared<
     SimulatedProgram
   >? {
-    let arguments = command.arguments
+    var arguments = command.arguments
+    if let script = arguments.first.flatMap(entrypointScript) {
+      arguments = commandLineAfterEntrypoint([script] + arguments.dropFirst())
+    }
     if let program = simulatedProgram(for: arguments) { return program }
     if isMain, launchesApplication(arguments) { return fallbackProgram }
     if hasTool(named: LocallyBuiltImage.baseName(arguments.first ?? "")) || isServerCommandInUnknownImage(arguments) {

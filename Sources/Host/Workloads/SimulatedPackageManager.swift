@@ -55,6 +55,10 @@ public enum SimulatedPackageManager {
     ("redis", ["redis-server", "redis-cli"]), ("redis-server", ["redis-cli"]),
     ("apache2", ["apache2ctl", "apachectl"]),
     ("bind9-dnsutils", ["dig", "nslookup"]), ("inetutils-ping", ["ping"]), ("nodejs", ["node"]),
+    ("postgresql-client", ["pg_dump", "pg_isready", "psql"]), ("python3-pip", ["pip", "pip3"]),
+    ("py3-pip", ["pip", "pip3"]),
+    // The file of `pip install -r` is not read, so it provides the usual servers.
+    ("requirements.txt", ["flask", "gunicorn", "uvicorn"]),
   ])
 }
 

@@ -118,6 +118,7 @@ public struct SimulatedProcess: Sendable {
     /// The persona's programs that the shell has started.
     var programs: SortedMap<ExternalProcessID, RunningSimulatedProgram> = [:]
     let persona: Shared<Persona>
+    let isMachine: Bool
   }
 
   private var program: RunningSimulatedProgram?
@@ -161,7 +162,11 @@ public struct SimulatedProcess: Sendable {
       }
       configuration.uninstalledApplets = persona.uninstalledApplets
       configuration.hasBusybox = persona.toolbox == .busybox
-      commands = [EmbeddedShell(shell: ShellProcess(command: arguments, configuration), persona: setting.persona)]
+      commands = [
+        EmbeddedShell(
+          shell: ShellProcess(command: arguments, configuration), persona: setting.persona, isMachine: setting.isMachine
+        )
+      ]
       startAt = now
     }
   }
@@ -280,6 +285,7 @@ public struct SimulatedProcess: Sendable {
   private mutating func tryStartProgram(
     id: ExternalProcessID, command: ExternalCommand, in files: FileTree, at now: Instant
   ) -> Bool {
+    if commands[0].isMachine, !isMain, NodeAdminCommands.parseAdminCommand(command.arguments) != nil { return false }
     let persona = commands[0].persona.value.withPackagesInstalled(SimulatedPackageManager.installedPackages(in: files))
     guard let program = persona.simulatedProgram(for: command, files: files, isMainProcess: isMain && command.isLast)
     else { return false }

@@ -20,6 +20,10 @@ extension Persona.StandardToolSet {
   ]
   static let debianOnly: Set<String> = ["apt", "apt-get", "bash", "dash", "getent", "groupadd", "useradd"]
 
+  static func isStandard(_ name: String) -> Bool {
+    everywhere.contains(name) || busyboxOnly.contains(name) || debianOnly.contains(name)
+  }
+
   /// The shell's applets that a container has only if its image or a package provides them.
   static let optionalApplets: [String] = ["jq", "less"]
 
@@ -59,7 +63,10 @@ extension Persona {
   /// The names of the image's tools and programs that the simulated shell does not implement, and so runs as external
   /// commands.
   var hostedTools: [String] {
-    StandardToolSet.hosted.filter { hasTool(named: $0) } + ownTools.filter { !ImageTools.applets.contains($0) }
-      + binaries.flatMap { $0.arguments == nil ? $0.names : [] }
+    var listed: [String] = runsAnything ? ImageTools.tools(ofImage: name) : ownTools
+    if isForBuilding { listed += extraTools.filter { !StandardToolSet.isStandard($0) } }
+    listed.removeAll(where: ImageTools.applets.contains)
+    let programs: [String] = binaries.flatMap { $0.arguments == nil ? $0.names : [] }
+    return StandardToolSet.hosted.filter { hasTool(named: $0) } + listed + programs
   }
 }

@@ -12,8 +12,11 @@ enum ImageTools {
 
   static func isLanguageImage(_ name: String) -> Bool { languages.contains(name) }
 
-  /// The listed tools that the simulated shell implements.
-  static let applets: Set<String> = ["envsubst", "htpasswd"]
+  /// Tools of the distribution, which the scripts of the listed images often use.
+  static let systemTools: [String] = ["gunzip", "openssl", "perl", "su", "zcat"]
+
+  /// The tools of images and packages that the simulated shell implements, besides the standard ones.
+  static let applets: Set<String> = ["column", "envsubst", "htpasswd", "jq", "sudo", "zsh"]
 
   /// Tools that run an application, unless their first argument is one of `finiteActions`.
   static let launchers: Set<String> = [
