@@ -75,6 +75,7 @@ struct PlanCommand: ParsableCommand {
       if let context { return try DryRunSource(named: "context \(context)", reading: ReadOnlyEngine(context: context)) }
       return try readLab()
     }
+    DebugBuildWarning.printOptimisedBuildHint()
     let code = try dryRun.runAndReport(
       formSwarm: { try InProcessBackend($0.plan, seed: $0.seed) },
       simulate: { ParallelSeedRunner.runSeededPlans($0, jobs: options.jobs) })

@@ -132,7 +132,7 @@ struct CatalogedService: Sendable {
     mount.type == "bind" && mount.target.firstMatch(of: /\w\.(conf|cnf|cfg|ini|ya?ml|toml|json|xml|sh|php|sql)$/) != nil
   }
 
-  private static func storage(of mount: StackService.Mount) -> ServiceDescription.StateStorageScope {
+  static func storage(of mount: StackService.Mount) -> ServiceDescription.StateStorageScope {
     if mount.type == "tmpfs" || mount.source.isEmpty { return .task }
     let options = mount.volume["driver_opts"]
     let hasPlugin = !["", "local"].contains(mount.volume["driver"].string ?? "")

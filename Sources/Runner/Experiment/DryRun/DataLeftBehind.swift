@@ -15,29 +15,34 @@ struct DataLeftBehind: Sendable, Hashable {
     "/dev", "/etc", "/proc", "/run", "/sys", "/var/lib/docker", "/var/log", "/var/run",
   ]
 
-  static func find(in comparison: ServiceTaskComparison, changes: [TaskChange], description: ServiceDescription)
+  static func find(in comparison: ServiceTaskComparison, changes: [TaskChange], application: ApplicationDescription)
     -> [DataLeftBehind]
   {
     guard let service = changes.first?.service else { return [] }
+    let description = application[service]
+    let mounts = application.facts[service]?.service.mounts ?? []
+    let shared = Set(mounts.filter { CatalogedService.storage(of: $0) == .shared }.map(\.source))
     func localData(in store: Store) -> [DataLeftBehind] {
       if !store.services.contains(comparison.id) { return [] }
-      let placed = store.tasks(of: comparison.id).map(\.value).filter { $0.isWanted && !$0.isUnplaced }
+      let placed = store.tasks(of: comparison.id).map(\.value).filter {
+        $0.isWanted && !$0.isUnplaced && $0.status.state <= .running
+      }
       return placed.flatMap { task -> [DataLeftBehind] in
         let node = task.nodeID.flatMap { store.nodes[$0]?.value.description?.hostname } ?? ""
-        return localMounts(of: task).map { DataLeftBehind(service: service, node: node, location: $0) }
+        return localMounts(of: task, except: shared).map { DataLeftBehind(service: service, node: node, location: $0) }
       }
     }
-    let used = localData(in: comparison.after)
-    var found = description.storage == .shared ? [] : localData(in: comparison.before).filter { !used.contains($0) }
+    let used = Set(localData(in: comparison.after))
+    var found = localData(in: comparison.before).filter { !used.contains($0) }
     if description.state == .data, description.storage == .task {
       found += changes.compactMap(\.oldNode).map { DataLeftBehind(service: service, node: $0, location: nil) }
     }
     return found
   }
 
-  private static func localMounts(of task: SwarmTask) -> [String] {
+  private static func localMounts(of task: SwarmTask, except sharedSources: Set<String>) -> [String] {
     (task.serviceSpec.value.task.container?.mounts ?? []).compactMap { mount in
-      if mount.readOnly || mount.source.isEmpty { return nil }
+      if mount.readOnly || mount.source.isEmpty || sharedSources.contains(mount.source) { return nil }
       if mount.kind == .volume { return "volume \(mount.source)" }
       let isData = mount.kind == .bind && !systemFolders.contains(where: mount.source.isWithin) && mount.source != "/"
       return isData ? "bind source \(mount.source)" : nil

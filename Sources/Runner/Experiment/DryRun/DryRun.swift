@@ -17,6 +17,7 @@ package struct DryRun {
   private var mask: SecretMask = SecretMask()
   private var docker: PlannedDockerCommand?
   private var images: [ImageCheck] = []
+  private var copyDifferences: [String] = []
 
   /// Checks the options, and then reads the swarm by calling `readSource`.
   package init(
@@ -60,7 +61,8 @@ package struct DryRun {
     if let (backend, leader) = source.copyLab?() {
       mask.addValues(in: try backend.callEngineAPI(method: "GET", path: "/services", at: leader))
     }
-    if line.kind != .fault { try recordDockerCommand(on: makeScratchEngine(formSwarm: formSwarm)) }
+    let engine = try makeScratchEngine(formSwarm: formSwarm)
+    if line.kind != .fault { try recordDockerCommand(on: engine) }
     let plan = try ExperimentPlan(spec, input)
     let readFiles = Set(input.recorded.files.keys.map(host.resolvingSymlinks))
     for path in options.reports.paths where readFiles.contains(host.resolvingSymlinks(input.absolutePath(path))) {
@@ -76,14 +78,16 @@ package struct DryRun {
   }
 
   /// Returns a manager of a copy of the swarm that no measurement uses.
-  private func makeScratchEngine(formSwarm: (SeededPlan) throws -> any ExperimentBackend) throws -> any EngineClient {
+  private mutating func makeScratchEngine(formSwarm: (SeededPlan) throws -> any ExperimentBackend) throws
+    -> any EngineClient
+  {
     if let (backend, leader) = source.copyLab?() { return backend.makeEngineClient(at: leader) }
     var scratch = spec
     // A start-up time may be that of an image that the command has yet to name.
     scratch.startups = [:]
     let plan = try ExperimentPlan(scratch, input)
     let backend = try formSwarm(SeededPlan(plan, seed: UInt64(options.seed)))
-    _ = try plan.restoreCapturedSwarm(on: backend)
+    copyDifferences = try plan.restoreCapturedSwarm(on: backend)
     return backend.makeEngineClient(at: SteadyState.manager)
   }
 
@@ -126,6 +130,7 @@ package struct DryRun {
       let services = source.swarm.services.filter { names.contains($0["Spec"]["Name"].string ?? "") }
       summary.manualChanges = ManualChange.find(among: summary.objects, services: services)
     }
+    summary.copyDifferences = copyDifferences.map(mask.masking(_:))
     summary.caveats = caveats(of: summary)
     let results = runs.map { run in
       var result = SeedResult()
@@ -146,6 +151,13 @@ package struct DryRun {
     if summary.isLab { return lines }
     if line.kind == .docker("stack deploy"), source.registry == nil {
       lines.append("whether an image's tag has moved, which would replace its tasks; --context asks the manager")
+    }
+    let pinned = Set(source.swarm.images.filter { $0.digest != nil }.map(\.reference))
+    let unresolved = (docker?.registryAnswers ?? [:]).filter { pinned.contains($0.key) && $0.value.status != 200 }
+    if !unresolved.isEmpty {
+      lines.append(
+        "whether the registry will answer for \(unresolved.map(\.key).englishList). It did not now, so docker would drop "
+          + "the digest; a private image needs --with-registry-auth")
     }
     if let secrets = docker?.resentSecrets, !secrets.isEmpty {
       lines.append("whether the content of secret \(secrets.englishList) has changed, which would fail the command")

@@ -64,6 +64,8 @@ package struct DryRunCommandLine: Sendable {
     isRollback = command.name == "rollback"
     shownWords = ["docker", first, second]
     arguments = [first, second] + (command.options.contains { $0.name == "detach" } ? ["--detach"] : [])
+    // The user's own name comes later, and wins. Without one, each seed would draw another.
+    if kind == .docker("service create") { arguments.append("--name=unnamed") }
     try takeArguments(of: command)
   }
 

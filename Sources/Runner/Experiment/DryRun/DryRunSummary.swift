@@ -15,6 +15,8 @@ struct DryRunSummary {
   var images: [ImageCheck] = []
   /// What the plan cannot know about this command.
   var caveats: [String] = []
+  /// What the copies could not take over from the capture.
+  var copyDifferences: [String] = []
 
   var commandError: String? { runs.lazy.compactMap(\.commandError).first }
   var objects: [ObjectChange] { tally(\.objects).map(\.value) }
@@ -58,6 +60,10 @@ struct DryRunSummary {
       lines.append("It removes \(formatCount(removed.count, noun: "service")): \(removed.englishList).")
     }
     lines += problems.map { $0 + "." }
+    let unconfirmed = images.filter { $0.status == .unknown }.map(\.image)
+    if !unconfirmed.isEmpty {
+      lines.append("The manager cannot confirm that \(unconfirmed.englishList) can be pulled.")
+    }
     let totals = TaskChange.Kind.allCases.compactMap { kind -> String? in
       let counts = runs.map { run in run.tasks.count { $0.kind == kind } }
       return counts.max() == 0 ? nil : "\(TaskChangeGroup.countText(counts)) \(kind.verb(isPlural: counts.max() != 1))"
@@ -72,7 +78,7 @@ struct DryRunSummary {
   var imageAdvice: String {
     isLab
       ? "The images are those of the lab."
-      : "No real program ran: times rest on stand-ins, whose start --startup IMAGE=20s sets."
+      : "No real program ran, so times are estimates. --startup IMAGE=20s sets a start-up time."
   }
 
   var lists: [(title: String, lines: [String])] {

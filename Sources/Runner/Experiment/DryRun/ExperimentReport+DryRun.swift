@@ -29,6 +29,25 @@ extension ExperimentReport {
       return "\(subject) for \(Percentiles(measures.map(\.outages.length.inSeconds)).rangeText) s\(lost)\(chance)"
     }
     let unaffected = section.ports.filter { $0.lost.max == 0 }.map(\.name)
-    return affected + (unaffected.isEmpty ? [] : ["no request is lost at \(unaffected.englishList)"])
+    let closed = closedHostPortLines
+    let rest = "no \(closed.isEmpty ? "" : "other ")request is lost at \(unaffected.englishList)"
+    return affected + closed + (unaffected.isEmpty ? [] : [rest])
+  }
+
+  /// A line for each host-mode port that some node no longer serves. The probes do not see that, as they use one node.
+  private var closedHostPortLines: [String] {
+    let runs = dryRun?.runs ?? []
+    let ports = plans[0].probes.filter { $0.isHostMode && $0.routedTo == nil }
+    return ports.compactMap { probe in
+      let nodesByRun = runs.map { run in
+        let tasks = run.tasks.filter { $0.service == probe.service }
+        let running = tasks.filter { $0.kind != .unplaced && $0.kind != .failing }
+        return Set(tasks.compactMap(\.oldNode)).subtracting(running.compactMap(\.newNode))
+      }
+      let nodes = Set(nodesByRun.joined()).sorted()
+      if nodes.isEmpty { return nil }
+      return "\(probe.name) is a host-mode port, and closes on \(nodes.englishList)"
+        + (Set(nodesByRun).count == 1 ? "" : " (by chance)")
+    }
   }
 }

@@ -25,7 +25,8 @@ struct ImageCheck {
       case nil: .unchecked
       case 200?: .exists
       case 404?: .missing
-      default: .unknown
+      // An engine may pass on the registry's error with another status.
+      default: message.includes("manifest unknown") ? .missing : .unknown
       }
   }
 

@@ -66,10 +66,11 @@ struct SecretMask: Sendable {
   /// Returns an error of docker on one line. It may quote a file that could not be parsed, so quotations are hidden
   /// unless they are known to be names.
   func masking(dockerError message: String) -> String {
-    let nameKinds: [Substring] = ["network", "service", "secret", "config", "volume", "node", "for", "key", "plugin"]
+    let nameKinds: [Substring] = ["network", "service", "secret", "config", "volume", "node", "for", "plugin"]
     let line = masking(message).split(whereSeparator: \.isNewline).joined(separator: " ")
-    return line.replacing(/(\S*) ("(?:[^"\\]|\\.)*"|'.*'|`.*`)/) { match in
-      let isHarmless = nameKinds.contains(match.1) || match.2.hasPrefix("\"required variable ")
+    return line.replacing(/(\S*) ("(?:[^"\\]|\\.)*"|'.*'|`.*`|\[\d+ [\d ]+\])/) { match in
+      let isHarmless =
+        nameKinds.contains(match.1) || ["\"required variable ", "'docker "].contains { match.2.hasPrefix($0) }
       return isHarmless ? String(match.0) : "\(match.1) \(Self.placeholder)"
     }
   }

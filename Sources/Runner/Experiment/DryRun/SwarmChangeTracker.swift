@@ -79,7 +79,7 @@ struct SwarmChangeTracker {
       guard let name = tasks.first?.service ?? latest.services[id]?.value.name else { continue }
       changes.tasks += tasks
       if !tasks.isEmpty, wasUnstable(id) { changes.unstableServices.append(name) }
-      changes.dataLeftBehind += DataLeftBehind.find(in: comparison, changes: tasks, description: application[name])
+      changes.dataLeftBehind += DataLeftBehind.find(in: comparison, changes: tasks, application: application)
       guard let service = latest.services[id]?.value else { continue }
       changes.problems[name] = problem(of: service, tasks: tasks)
       let isStarting = latest.tasks(of: id).contains { $0.value.isStarting || $0.value.desiredState == .ready }

@@ -31,8 +31,8 @@ struct ServiceTaskComparison {
     let old = tasksBySlot(in: before)
     let new = tasksBySlot(in: after)
     return Set(old.keys).union(new.keys).sorted { ($0.count, $0) < ($1.count, $1) }.compactMap { slot in
-      let oldTask = old[slot]?.last(where: \.isWanted)
-      let newTask = new[slot]?.last(where: \.isWanted)
+      let oldTask = old[slot]?.last { $0.isWanted && !$0.hasFinished }
+      let newTask = new[slot]?.last { $0.hasFinished ? before.tasks[$0.id]?.value.hasFinished != true : $0.isWanted }
       let failure = new[slot]?.last { $0.hasFailed && !before.tasks.contains($0.id) }
       guard let (kind, reason) = classify(old: oldTask, new: newTask, failure: failure) else { return nil }
       return TaskChange(
@@ -66,9 +66,10 @@ struct ServiceTaskComparison {
     if node.spec.availability == .drain { return "the node is drained" }
     if node.status.state == .down { return "the node is down" }
     if before.services[id]?.value.specVersion != after.services[id]?.value.specVersion { return "" }
+    if after.services[id]?.value.updateStatus != before.services[id]?.value.updateStatus { return "" }
     let error = after.tasks[task.id]?.value.status.error ?? ""
     if !error.isEmpty { return error }
-    return node.spec == before.nodes[nodeID]?.value.spec ? "the task or its node was away" : "the node no longer fits"
+    return node.spec == before.nodes[nodeID]?.value.spec ? "the fault ends its container" : "the node no longer fits"
   }
 
   /// Returns the service's tasks by slot, oldest first.
@@ -90,10 +91,12 @@ extension SwarmTask {
   var isUnplaced: Bool { status.state <= .pending }
   var isStarting: Bool { desiredState == .running && !isUnplaced && status.state < .running }
 
-  /// Whether the task ended by itself, although it was meant to go on or to succeed.
-  fileprivate var hasFailed: Bool {
+  /// Whether the task has succeeded, and was meant to run only once.
+  fileprivate var hasFinished: Bool {
     let spec = serviceSpec.value
-    if status.state != .complete { return status.state == .failed || status.state == .rejected }
-    return !spec.mode.isJob
+    return status.state == .complete && (spec.mode.isJob || spec.task.restart?.condition ?? .any != .any)
   }
+
+  /// Whether the task ended by itself, although it was meant to go on or to succeed.
+  fileprivate var hasFailed: Bool { [.failed, .rejected, .complete].contains(status.state) && !hasFinished }
 }

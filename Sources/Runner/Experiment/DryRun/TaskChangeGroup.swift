@@ -25,7 +25,7 @@ struct TaskChangeGroup {
   /// Returns the distinct values of a property, and whether every affected run has the same ones.
   private func values(_ property: (TaskChange) -> String?) -> (all: [String], isCertain: Bool) {
     let sets = Set(affectedRuns.map { Set($0.compactMap(property)) })
-    return (Set(sets.joined()).sorted { ($0.count, $0) < ($1.count, $1) }, sets.count == 1)
+    return (Set(sets.joined()).sorted { (Int($0) ?? 0, $0) < (Int($1) ?? 0, $1) }, sets.count == 1)
   }
 
   private var reasons: [String] { values { $0.reason.isEmpty ? nil : $0.reason }.all }
@@ -44,7 +44,9 @@ struct TaskChangeGroup {
     func nodes(_ preposition: String, _ property: (TaskChange) -> String?) -> String {
       let (all, isCertain) = values(property)
       if all.isEmpty { return "" }
-      return isCertain ? " \(preposition) \(all.englishList)" : " \(preposition) any of \(all.englishList) (by chance)"
+      if isCertain { return " \(preposition) \(all.englishList)" }
+      let isOneNode = affectedRuns.allSatisfy { Set($0.map(property)).count == 1 }
+      return " \(preposition) \(isOneNode ? "one" : "some") of \(all.englishList) (by chance)"
     }
     switch kind {
     case .failing: return ""

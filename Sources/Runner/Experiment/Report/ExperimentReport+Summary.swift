@@ -127,7 +127,8 @@ extension ExperimentReport {
     if let dryRun {
       let reasons = dryRun.commandError == nil ? conclusion.reasons : []
       let isTimed = !dryRun.isLab && dryRun.runs.contains { !$0.tasks.isEmpty }
-      var footer = titledParagraph("Not measured", items: unmeasured) + (isTimed ? wrapLines(imageAdvice) : [])
+      var footer = titledParagraph("The copy differs", items: dryRun.copyDifferences, maxItems: 3)
+      footer += titledParagraph("Not measured", items: unmeasured) + (isTimed ? wrapLines(imageAdvice) : [])
       footer += [verdictLine] + reasons.flatMap { wrapLines($0, firstIndent: "- ") }
       return Self.joined([([headline] + dryRun.overview).flatMap { wrapLines($0) }] + lists + [footer])
     }

@@ -331,6 +331,8 @@ extension ExperimentReport.ScenarioSection {
     if runs.contains(where: { $0.changes?.problems.isEmpty == true && $0.changes?.duration == nil }) {
       return "the swarm had not settled when a run ended; watch longer with --for"
     }
+    // Nothing can go down in a swarm that gets its first service.
+    if plan.scenarios[0].isDryRun, plan.services.isEmpty { return nil }
     if !plan.services.contains(where: { plan.application[$0].isCritical }) { return "users depend on no service" }
     return hasProbes || plan.spec.thresholds.maxOutage != nil
       ? nil : "no request was sent, so none could be lost: publish a port, or use --max-outage"
