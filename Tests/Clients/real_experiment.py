@@ -118,9 +118,9 @@ def check_interruption(project):
 
 
 def check_error(project):
-    (project.folder / "invalid.yml").write_text("services: {ledger: {ports: ['8000:9000']}}")
+    (project.folder / "invalid.yml").write_text("services: {ledger: {volumes: ['/usr/share:/data']}}")
     _, errors = finish(project.start(*CLUSTER, "-c", "invalid.yml", "--containers", "real"), status=2)
-    assert "already in use" in errors, errors
+    assert "s_ledger cannot start" in errors and "--share /usr/share" in errors, errors
 
 
 def main():

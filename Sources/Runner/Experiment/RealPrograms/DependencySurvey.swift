@@ -44,7 +44,9 @@ final class DependencySurvey {
   /// not recover from one, so that the survey can go on in another lab.
   func run(on backend: any ExperimentBackend) throws(ExperimentError) {
     let steady = try SteadyState(of: plan, on: backend, seed: seed)
-    unmeasured = steady.unmeasured
+    unmeasured = steady.probes.isEmpty ? ["no entry point answers, so no need was measured"] : []
+    unmeasured += steady.unmeasured
+    for line in unmeasured { showProgress(line) }
     remaining = servicesToStop(in: steady)
     while let name = remaining?.first {
       let members = plan.application[name].members.filter(steady.replicas.contains)
@@ -102,7 +104,9 @@ final class DependencySurvey {
     let senders = steady.probes.map { probe in
       var strict = probe
       strict.needsSuccess = true
-      return backend.startProbe(strict, at: steady.probeTargetNode(of: probe, excluding: [], on: backend))
+      // A host-mode port moves with its task, which the survey may have restarted.
+      let holder = observer.runningTasks.first { probe.isHostMode && $0.service == probe.service }
+      return backend.startProbe(strict, at: holder?.host ?? Self.manager)
     }
     defer { for sender in senders { sender.stop() } }
     let timeout = steady.probes.map(\.timeout).max() ?? .zero

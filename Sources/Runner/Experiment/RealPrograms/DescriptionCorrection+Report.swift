@@ -19,7 +19,7 @@ extension ExperimentReport {
       section(kind: "connection", title: "Connections", lines: \.connectionLines),
       section(kind: "startup", title: "Time until each service listened", lines: \.startupLines),
       section(kind: "absence", title: "Answers while a service was away", lines: \.absenceLines),
-      section(kind: "model", title: "Not real", lines: \.modelLines),
+      section(kind: "unchecked", title: "Not checked against real programs", lines: \.uncheckedLines),
     ]
     realPrograms = RealProgramReport(
       sections: sections.filter { !$0.lines.isEmpty },
@@ -33,7 +33,7 @@ extension ExperimentReport {
 
 extension DescriptionCorrection {
   /// The lines that `--describe` prints above the corrected description.
-  var notes: [String] { differences.map(\.text) + modelLines + measured.unmeasured }
+  var notes: [String] { differences.map(\.text) + uncheckedLines }
 
   fileprivate var differenceLines: [String] {
     differences.isEmpty ? ["No difference was seen."] : differences.map(\.text)
@@ -67,8 +67,8 @@ extension DescriptionCorrection {
     }
   }
 
-  fileprivate var modelLines: [String] {
-    measured.models.map { "\($0) ran as a model, so its description was not checked." }
+  fileprivate var uncheckedLines: [String] {
+    measured.models.map { "\($0) ran as a model, so its description was not checked" } + measured.unmeasured
   }
 
   private func isDescribed(_ connection: ObservedConnection) -> Bool {
@@ -101,7 +101,8 @@ extension DescriptionCorrection {
     return [
       "variant": .string(original.spec.variant), "differences": .array(differences), "connections": .array(connections),
       "startups": .array(startups), "absences": .array(measured.absences.map(\.json)),
-      "models": .stringArray(measured.models), "description": .string(description),
+      "models": .stringArray(measured.models), "notChecked": .stringArray(uncheckedLines),
+      "description": .string(description),
     ]
   }
 }

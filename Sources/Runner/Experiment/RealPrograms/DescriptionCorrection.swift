@@ -98,9 +98,12 @@ struct DescriptionCorrection {
         "\(answers.probe.name) failed without \(names), but no need explains that, so simulated runs will miss it.")
     }
     if absence.hasRecovered { return }
+    let mayLoseData = absence.services.contains { original.application[$0].state == .data }
+    let cause =
+      mayLoseData ? "its clients do not reconnect, or it came back without its data" : "its clients do not reconnect"
     report(
       .noRecovery, of: absence.services[0],
-      "The application did not work again within a minute of the return of \(names). In simulated runs it does.")
+      "The application did not work again within a minute of the return of \(names). Perhaps \(cause).")
   }
 
   private mutating func compareStartup(of service: String, with time: Duration) {

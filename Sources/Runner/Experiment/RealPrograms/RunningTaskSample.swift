@@ -1,9 +1,11 @@
 import SimBase
+import SimKernel
 
 /// A running task in a lab with real containers, at the time of one sample.
 package struct RunningTaskSample: Sendable, Archivable {
   package var service: String = ""
   package var containerID: String = ""
+  package var host: HostID = HostID(0)
   /// Whether the task runs the user's program. Otherwise it runs as a model.
   package var isReal: Bool = true
   /// Whether the lab counts the task as serving. The lab's count does not know whether a real program listens.
@@ -19,6 +21,7 @@ package struct RunningTaskSample: Sendable, Archivable {
   package mutating func archive(_ a: inout Archive) {
     a.field(&service)
     a.field(&containerID)
+    a.field(&host.number)
     a.field(&isReal)
     a.field(&isCountedAsServing)
     a.field(&uptime)

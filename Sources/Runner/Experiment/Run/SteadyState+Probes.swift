@@ -35,21 +35,38 @@ extension SteadyState {
     return try sendTestRequests(of: candidate, on: backend)
   }
 
-  /// Sends one request for each replica. A real program that is slow or fails while it warms up gets more attempts.
+  /// Tests a probe as it is. A real program gets more attempts, since it may be slow or fail while it warms up.
+  ///
+  /// Throws if a real program stays too slow. Its port would otherwise be taken for one that does not speak HTTP.
   private func sendTestRequests(of probe: AvailabilityProbe, on backend: any ExperimentBackend) throws(ExperimentError)
     -> ProbePreflightResult
   {
-    var strict = probe
-    strict.needsSuccess = true
-    var loss: ProbeFailure?
-    for _ in 0..<(backend.runsRealPrograms ? 5 : 1) {
-      let running = backend.startProbe(strict, at: probeTargetNode(of: probe, excluding: [], on: backend))
-      defer { running.stop() }
-      try backend.advanceTime(
-        until: backend.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
-      loss = running.takeLostRequests().first?.outcome
-      guard loss == .timedOut || loss?.isServerError == true else { break }
+    var loss = try firstLoss(of: probe, on: backend)
+    guard backend.runsRealPrograms else { return ProbePreflightResult(probe: probe, loss: loss) }
+    for _ in 0..<4 where loss == .timedOut || loss?.isServerError == true {
+      loss = try firstLoss(of: probe, on: backend)
+    }
+    var lenient = probe
+    lenient.rate = 1
+    lenient.timeout = probe.timeout + .seconds(5)
+    if loss == .timedOut, try firstLoss(of: lenient, on: backend) == nil {
+      throw .cannotTell(
+        "no steady state: \(probe.name) answers, but not within \(probe.timeout) at \(probe.rate) requests a second. "
+          + "Raise --timeout, or lower --rate")
     }
     return ProbePreflightResult(probe: probe, loss: loss)
+  }
+
+  /// Sends one request for each replica, and returns the outcome of the first that did not succeed.
+  private func firstLoss(of probe: AvailabilityProbe, on backend: any ExperimentBackend) throws(ExperimentError)
+    -> ProbeFailure?
+  {
+    var strict = probe
+    strict.needsSuccess = true
+    let running = backend.startProbe(strict, at: probeTargetNode(of: probe, excluding: [], on: backend))
+    defer { running.stop() }
+    try backend.advanceTime(
+      until: backend.now + probe.timeout + probe.interval * Int64(min(20, replicas[probe.service] ?? 1)))
+    return running.takeLostRequests().first?.outcome
   }
 }

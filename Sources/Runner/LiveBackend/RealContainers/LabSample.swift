@@ -83,6 +83,7 @@ extension World {
         var task = RunningTaskSample()
         task.service = service
         task.containerID = container.id.description
+        task.host = host
         task.isReal = self[host].engine.runsOnRealDocker(container.id)
         task.isCountedAsServing = isReachable && container.health?.status ?? .healthy == .healthy
         task.uptime = now - (container.state.startedAt ?? now)
