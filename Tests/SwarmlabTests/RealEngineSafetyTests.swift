@@ -31,9 +31,10 @@ struct RealEngineSafetyTests {
         try -v "$HOME/share/data:/x"
         grep -o '"Source":"[^"]*' requests | sed "s|.*$HOME||"
         """)
+    // The usual path of the socket gives the container its node's socket.
     #expect(
-      found == Array(repeating: "control of the real", count: 6) + [
-        "options for", "--share /other", "starts nothing", "/share/data",
+      found == ["starts nothing"] + Array(repeating: "control of the real", count: 5) + [
+        "options for", "--share /other", "starts nothing", "/run/swarmlab/lab/.node0.sock", "/share/data",
       ])
   }
 
@@ -49,7 +50,7 @@ struct RealEngineSafetyTests {
         for registry in a b c; do docker --config other pull $registry.test/app >&2 || true; done
         grep -o 'CANARY-[a-z]*' requests
         docker --config other service create -d --with-registry-auth a.test/app >&2
-        stored() { grep -rqF "$(printf '{"username":"me","password":"%s' "$1" | base64)" "$SWARMLAB_HOME/labs"; }
+        stored() { grep -rqF "$(printf '{"username":"me","password":"%s' "$1" | base64)" "$SWARMLAB_HOME"; }
         for start in CANARY- '[hidden'; do if stored "$start"; then echo "stored $start"; fi; done
         """)
     #expect(found == ["CANARY-client", "CANARY-helper", "stored [hidden"])

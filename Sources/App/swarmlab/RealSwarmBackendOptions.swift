@@ -1,4 +1,5 @@
 import ArgumentParser
+import EngineTransport
 import LabFiles
 import OSSupport
 import RealSwarmBackend
@@ -59,7 +60,7 @@ final class RealSwarmLabFileRunner {
   func prepareBackend(_ nodes: InitialLabNodes, seed: UInt64) throws -> RealSwarmBackend {
     try cleanUpLastRun()
     let backend = try RealSwarmBackend(file, for: nodes, hasDaemonFlags: false, seed: seed)
-    backend.sendsRegistryLogins = true
+    backend.loginSource = DockerClientSettings()
     return try confirmAndPrepareSwarm(backend, managers: nodes.managers)
   }
 

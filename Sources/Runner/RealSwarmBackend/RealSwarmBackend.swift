@@ -23,9 +23,8 @@ package final class RealSwarmBackend: ClusterBackend {
   package var summary: ClusterRunDiagnostics
   /// A message for each change that `close` could not undo.
   package private(set) var leftovers: [String] = []
-  /// Whether services are deployed with the user's registry logins. Experiments are; a lab file, which may be a
-  /// stranger's, is not.
-  package var sendsRegistryLogins: Bool = false
+  /// The settings with whose registry logins services are deployed. Nil for a lab file, which may be a stranger's.
+  package var loginSource: DockerClientSettings?
   /// The first engine that an experiment could not measure, although no fault had stopped it.
   package internal(set) var silentEngine: String?
   /// The lists that an experiment samples, by node and path.
@@ -109,7 +108,7 @@ package final class RealSwarmBackend: ClusterBackend {
       }
       request.body = Array(JSON.object(fields + [JSON.Field("RemoteAddrs", .array(peers))]).text.utf8)
     }
-    if sendsRegistryLogins, let image = call.deployedImage { addLogin(forImage: image, to: &request) }
+    if let image = call.deployedImage { addLogin(forImage: image, to: &request) }
     let exchange = HostNameRewritingHTTPExchange(
       try engine.startRequest(request), by: names.inverse,
       outlivesClient: EngineObjectCleanupTracker.needsResponseForCleanup(call))
@@ -118,8 +117,9 @@ package final class RealSwarmBackend: ClusterBackend {
   }
 
   private func addLogin(forImage image: String, to request: inout EngineRequest) {
+    guard let loginSource else { return }
     let server = RegistryCredentialLookup.server(ofImage: image)
-    let login = logins[server] ?? DockerClientSettings().loginHeaders(forImage: image)
+    let login = logins[server] ?? loginSource.loginHeaders(forImage: image)
     logins[server] = login
     request.headers = request.headers.filter { login.value(of: $0.name) == nil } + login
   }
