@@ -46,7 +46,7 @@ import Testing
       [ "$real" = "$(tasks '{{.Name}} {{.Node}} {{.Image}}')" ]
       check new
       TOKEN=second-token check changed
-      swarmlab clock rewind --before 'service update'; swarmlab clock resume
+      swarmlab clock rewind; swarmlab clock resume
       check rewound
       kill -KILL $(swarmlab status --json | sed -n 's/.*"pid": *\\([0-9]*\\).*/\\1/p')
       eventually 'swarmlab up'; swarmlab clock advance 1m

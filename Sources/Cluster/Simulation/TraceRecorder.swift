@@ -27,6 +27,8 @@ public struct TraceRecorder: Sendable {
     public var number: UInt64
     public var instant: Instant
     public var input: SimulationInput
+    /// The world's `replayHash` just before the input.
+    public var replayHash: UInt64
   }
 
   /// The event lines recorded so far.
@@ -40,7 +42,8 @@ public struct TraceRecorder: Sendable {
 
   /// Records an input to the simulation. Call this before passing the input to `world`.
   public mutating func recordInput(_ input: SimulationInput, beforeApplyingTo world: World) {
-    inputs.append(RecordedInput(number: world.handledEvents, instant: world.now, input: input))
+    inputs.append(
+      RecordedInput(number: world.handledEvents, instant: world.now, input: input, replayHash: world.replayHash))
   }
 
   /// Replays the recorded inputs on a fresh world, and then runs that world until `end`.

@@ -33,7 +33,7 @@ extension Engine {
     if persona.services.isEmpty, !usesGenericServer { return }
     if let config = parseReverseProxyConfig(of: containerNumber) {
       return memory.running[existing: containerNumber].services = persona.reverseProxyServices(
-        for: config, isFromConfigReload: isReloading)
+        for: adaptedToCapturedSwarm(config, in: containerNumber), isFromConfigReload: isReloading)
     }
     let container = disk.containers[existing: containerNumber]
     if container.config.value.commandLine.contains(where: { $0.hasSuffix(".conf") }) {

@@ -84,8 +84,8 @@ extension Agent {
       if let captured = engine.config.captured?.value, let written = task.spec.container {
         let outcome = captured.outcome(
           ofService: task.serviceSpec.value.name, image: written.image, commandLine: written.command + written.args,
-          variables: written.env)
-        engine.adaptToCapturedSwarm(&containerSpec, outcome: outcome)
+          configs: written.configs.map(\.configName), variables: written.env)
+        engine.adaptToCapturedSwarm(&containerSpec, outcome: outcome, isRestored: task.isRestored)
       }
       let container = try engine.createContainer(containerSpec, at: now, into: &notices)
       tasks.update(id) { $0.container = container }

@@ -26,10 +26,7 @@ struct SimulatedRun {
   func write(into folder: LabFolder, as configuration: LabConfiguration) throws(LabError) {
     // As in a saved lab, containers see only the folders of this machine that the user mounts from now on.
     if plan.catalog.captured != nil { try Files.write([], to: folder.progressPath) }
-    var ended = simulation
-    ended.run(until: ended.now)
     try LabOpener(folder, configuration, progress: { _ in }, remark: { CommandLineIO.writeError($0) })
-      .importHistory(
-        ended.recorder?.inputs ?? [], end: ended.now, traceHash: ended.world.traceHash, isPaused: speed == nil)
+      .importHistory(of: simulation, isPaused: speed == nil)
   }
 }

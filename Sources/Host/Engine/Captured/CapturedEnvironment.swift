@@ -28,13 +28,16 @@ public struct CapturedEnvironment: Sendable, Equatable {
   public struct Program: Sendable, Equatable {
     public let image: String
     public let commandLine: [String]
+    /// The names of the configs.
+    public let configs: [String]
     /// The variables, which are recorded only for a failure, since changing one may be its remedy.
     public let variables: [String]
     public let outcome: Outcome
 
-    public init(image: String, commandLine: [String], variables: [String], outcome: Outcome) {
+    public init(image: String, commandLine: [String], configs: [String], variables: [String], outcome: Outcome) {
       self.image = image
       self.commandLine = commandLine
+      self.configs = configs
       self.variables = outcome == .fails ? variables : []
       self.outcome = outcome
     }
@@ -61,11 +64,12 @@ public struct CapturedEnvironment: Sendable, Equatable {
   public func entry(for reference: ImageReference) -> RegistryEntry? { images[Self.key(of: reference)] }
 
   /// Returns what a service's task with these settings did in the real swarm; nil if no such task was seen.
-  public func outcome(ofService service: String, image: String, commandLine: [String], variables: [String]) -> Outcome?
-  {
+  public func outcome(
+    ofService service: String, image: String, commandLine: [String], configs: [String], variables: [String]
+  ) -> Outcome? {
     let known = programs[service] ?? []
     let same = known.first {
-      $0 == Program(image: image, commandLine: commandLine, variables: variables, outcome: $0.outcome)
+      $0 == Program(image: image, commandLine: commandLine, configs: configs, variables: variables, outcome: $0.outcome)
     }
     // The next version of a migration or a backup ends too.
     return (same ?? known.first { $0.outcome == .completes && $0.commandLine == commandLine })?.outcome
@@ -92,7 +96,8 @@ extension CapturedEnvironment {
     for field in json["programs"].fields ?? [] {
       programs[field.key] = (field.value.array ?? []).map {
         Program(
-          image: $0["image"].string ?? "", commandLine: strings($0["command"]), variables: strings($0["variables"]),
+          image: $0["image"].string ?? "", commandLine: strings($0["command"]), configs: strings($0["configs"]),
+          variables: strings($0["variables"]),
           outcome: Outcome(rawValue: $0["outcome"].string ?? "") ?? .runs)
       }
     }
@@ -108,6 +113,7 @@ extension CapturedEnvironment {
     func encode(_ program: Program) -> JSON {
       [
         "image": .string(program.image), "command": .array(program.commandLine.map(JSON.string)),
+        "configs": .array(program.configs.map(JSON.string)),
         "variables": .array(program.variables.map(JSON.string)), "outcome": .string(program.outcome.rawValue),
       ]
     }

@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SimServers
 import Workloads
 
 /// Makes the tasks of a restored swarm do what they did in the real one, although the lab has neither their images
@@ -7,6 +8,8 @@ import Workloads
 extension Engine {
   /// The container label that holds the task's `CapturedEnvironment.Outcome`.
   private static let outcomeLabel: String = "swarmlab.captured"
+  /// The container label of a task that the captured swarm had already.
+  private static let restoredLabel: String = "swarmlab.restored"
   /// A command that no image has, so that the check passes while the container's server answers.
   private static let standInHealthCheck: [String] = ["CMD", "captured-health-check"]
 
@@ -14,6 +17,7 @@ extension Engine {
   public func capturedRegistryReply(for reference: ImageReference) -> RegistryReply? {
     guard let entry = config.captured?.value.entry(for: reference) else { return nil }
     if entry.isMissing, reference.digest == nil { return .absent }
+    if let here = localImage(of: reference), here.digest == reference.digest { return .found(here) }
     let library = config.library.value
     let persona =
       (try? library.persona(for: reference)) ?? library.persona(named: reference.familiarName, tag: reference.tag)
@@ -32,10 +36,12 @@ extension Engine {
   }
 
   /// Removes the settings of a task's container that need the real machine: its storage, log collectors and users.
-  public func adaptToCapturedSwarm(_ spec: inout ContainerSpec, outcome: CapturedEnvironment.Outcome?) {
+  public func adaptToCapturedSwarm(_ spec: inout ContainerSpec, outcome: CapturedEnvironment.Outcome?, isRestored: Bool)
+  {
     let capturedCheck = self.config.captured?.value.healthChecks[spec.task?.serviceName ?? ""]
     var config = spec.config.value
     config.labels[Self.outcomeLabel] = outcome?.rawValue
+    config.labels[Self.restoredLabel] = isRestored ? "true" : nil
     config.user = ""
     config.env = config.env.map { variable in
       guard let kept = HiddenValue(variable)?.kept, kept.contains("="), !kept.hasSuffix("=") else { return variable }
@@ -80,6 +86,13 @@ extension Engine {
   /// Returns why a server replaces a main process that has exited; nil if the real one may have exited too.
   func capturedRunningReason(of containerNumber: ContainerNumber) -> String? {
     capturedOutcome(of: containerNumber) == .runs ? "it ends here, but ran in the captured swarm" : nil
+  }
+
+  /// Returns a proxy's configuration without the reasons not to start that only the lab has.
+  func adaptedToCapturedSwarm(_ proxy: ProxyConfig, in containerNumber: ContainerNumber) -> ProxyConfig {
+    guard capturedOutcome(of: containerNumber) == .runs else { return proxy }
+    let labels = disk.containers[existing: containerNumber].config.value.labels
+    return proxy.knownToStart(hasStarted: labels.contains(Self.restoredLabel))
   }
 
   private func capturedOutcome(of containerNumber: ContainerNumber) -> CapturedEnvironment.Outcome? {

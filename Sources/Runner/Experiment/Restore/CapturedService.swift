@@ -50,6 +50,7 @@ struct CapturedService: Sendable {
     programs = Set(all.map(\.image) + [image]).sorted().map { image in
       CapturedEnvironment.Program(
         image: image, commandLine: container["Command"].strings + container["Args"].strings,
+        configs: (container["Configs"].array ?? []).compactMap { $0["ConfigName"].string },
         variables: container["Env"].strings, outcome: outcome(of: all.filter { $0.image == image }))
     }
   }

@@ -120,7 +120,8 @@ struct RestorePlan: Sendable {
     if service.isUpdating { lines.append("its update was under way; here it is complete") }
     if service.isUpdatePaused { lines.append("its update is paused; of its earlier spec, only the image is known") }
     if service.programs.contains(where: { $0.outcome == .fails && $0.image == service.image }) {
-      lines.append("its tasks were failing; here they exit with 1 until its image, command or variables change")
+      lines.append(
+        "its tasks were failing; here they exit with 1 until its image, command, configs or variables change")
     }
     if service.isJob, !service.hasEndingTasks { lines.append("the job was running; here it does not end") }
     for mount in service.container["Mounts"].array ?? [] {

@@ -5,6 +5,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 import SimKernel
+import SwarmManager
 import SwarmModel
 import SwarmStore
 import World
@@ -63,9 +64,11 @@ struct SwarmRestorer {
   func letManagerSettle() throws(ExperimentError) { try backend.advanceTime(until: backend.now + .milliseconds(200)) }
 
   private func update(_ node: ExperimentNodePlan.Node, availability: String) throws(ExperimentError) {
+    var labels = node.labels
+    if availability != node.availability { labels[RestoredServiceState.restoringLabel] = "" }
     let spec: JSON = [
       "Role": node.isManager ? "manager" : "worker", "Availability": .string(availability),
-      "Labels": .object(node.labels.map { .init($0.key, .string($0.value)) }),
+      "Labels": .object(labels.map { .init($0.key, .string($0.value)) }),
     ]
     let path = "/nodes/" + (ids[node.capturedID ?? ""] ?? "")
     func attempt() throws(ExperimentError) {

@@ -1,3 +1,4 @@
+import EngineTypes
 import OSSupport
 import SimBase
 import SimKernel
@@ -5,28 +6,21 @@ import Simulation
 import World
 
 extension LabOpener {
-  /// Writes the recorded inputs of an in-process simulation to a newly created lab folder. The new lab's server replays
-  /// those inputs, and continues from `end`.
-  package func importHistory(_ history: [TraceRecorder.RecordedInput], end: Instant, traceHash: UInt64, isPaused: Bool)
-    throws(LabError)
-  {
+  /// Writes an in-process simulation and its recorded inputs to a newly created lab folder. The new lab's server
+  /// replays those inputs, and continues where the simulation is.
+  package func importHistory(of simulation: Simulation, isPaused: Bool) throws(LabError) {
     let lab = try open()
-    func advanceSimulation(to instant: Instant) {
-      _ = lab.world.run(until: instant, atMost: .max)
-      _ = lab.world.drainOutputs()
-    }
-    for entry in history {
-      guard let input = JournalInput(entry.input, in: lab.world.world) else {
+    for entry in simulation.recorder?.inputs ?? [] {
+      guard let input = JournalInput(entry.input, in: simulation.world) else {
         throw .refused("this run has a step before its fault that a lab cannot repeat.")
       }
-      advanceSimulation(to: entry.instant)
-      try lab.store.recordInput(input)
-      lab.world.accept(input)
+      try lab.store.journal.enqueue(JournalRecord(instant: entry.instant, replayHash: entry.replayHash, input: input))
     }
-    advanceSimulation(to: end)
-    if lab.world.eventTraceHash() != traceHash {
-      throw .refused("the lab diverged from the run. This is a bug in swarmlab; please report it.")
+    if lab.store.journal.isFull {
+      throw .refused("the set-up is larger than a lab's history may be, \(InputLimits.historyBytes >> 20) MiB.")
     }
+    lab.world.simulation = simulation
+    lab.world.simulation.run(until: simulation.now)
     try lab.store.flushJournal()
     lab.store.serverState.isPaused = isPaused
     lab.store.resetReplayCPUTimeEstimate()

@@ -1,5 +1,6 @@
 import EngineTypes
 import OSSupport
+import Personas
 import SimBase
 import Simulation
 import SwarmNode
@@ -130,8 +131,10 @@ package struct LabOpener {
     serverState.hasGap = false
     let reached = (try? state.decodeWorld(plan: plan, path: folder.disksPath))?.now ?? .zero
     var watched = Instant.zero
+    // A restore starts all the tasks of a swarm within one virtual second, which is no hang.
+    let step: Duration = plan.catalog.captured == nil ? .seconds(1) : .milliseconds(1)
     let replay = JournalReplayer(world: past.world, build: past.journal.header.build, report: progress) {
-      if past.world.now() - watched < .seconds(1) { return }
+      if past.world.now() - watched < step { return }
       watched = past.world.now()
       CrashReporter.resetWatchdog()
     }

@@ -10,6 +10,9 @@ import SwarmStore
 public struct RestoredServiceState: Sendable, Equatable {
   /// The key of this state in the body of `POST /services/create`.
   public static let key: String = "LabRestoredState"
+  /// The label of a node that is paused only while tasks are restored. The real node was not updated, so the end of
+  /// this pause must not make the constraint enforcer evict anything.
+  public static let restoringLabel: String = "swarmlab.restoring"
 
   /// `Tasks`, `Ports` and `UpdateState`, in the Engine API's terms and with the lab's node IDs.
   private let json: JSON

@@ -33,7 +33,13 @@ public struct ConstraintEnforcer: LeaderOnlyComponent {
 
   /// Queues a node for a check of its tasks when the node is updated and its availability is active.
   public mutating func handleStoreEvent(_ event: StoreEvent, in store: Store, at now: Instant, rng: inout SeededRNG) {
-    if case .node(.some, let new?) = event { enqueueNodeForCheckIfActive(new.value) }
+    guard case .node(let old?, let new?) = event else { return }
+    if old.value.spec.availability == .pause,
+      old.value.spec.annotations.labels.contains(RestoredServiceState.restoringLabel)
+    {
+      return
+    }
+    enqueueNodeForCheckIfActive(new.value)
   }
 
   /// Checks the queued nodes and rejects the tasks that no longer fit.
