@@ -7,13 +7,14 @@ import Testing
       """
       swarmlab up --managers 1 --workers 1
       eval "$(swarmlab env manager1)"
-      docker service create --detach --name web --replicas 2 nginx
+      echo 'services: {app: {image: nginx}}' > app.yml
+      docker stack deploy --detach -c app.yml s
+      docker service scale --detach s_app=2
       swarmlab clock advance 20s
       swarmlab clock pause
       swarmlab trace > before
       swarmlab plan chaos power-cut worker1 --seeds 1 | grep 'moves from worker1 to manager1'
-      echo 'services: {app: {image: nginx}}' > app.yml
-      swarmlab plan --seeds 2 stack deploy -c - s < app.yml | grep 'service s_app is created$'
+      swarmlab plan --seeds 2 stack deploy -c - s < app.yml | grep 's_app: Replicas 2 -> 1 (this reverts'
       swarmlab plan stack deploy -c app.yml s --html app.yml 2>&1 | grep 'would replace app.yml'
       grep '^services' app.yml
       swarmlab trace | cmp - before

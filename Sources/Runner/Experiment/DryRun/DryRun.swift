@@ -14,6 +14,8 @@ package struct DryRun {
   private let input: ExperimentInputReader
   private let source: DryRunSource
   private var spec: ExperimentSpec
+  /// The services before the command. Those of a lab have all their values, and their previous specs.
+  private var services: [JSON]
   private var mask: SecretMask = SecretMask()
   private var docker: PlannedDockerCommand?
   private var images: [ImageCheck] = []
@@ -34,6 +36,7 @@ package struct DryRun {
     try options.reports.checkPaths(in: host)
     spec = try options.makeSpec()
     source = try readSource()
+    services = source.swarm.services
     spec.captured = source.swarm
     if line.isRollback, source.copyLab == nil {
       throw ExperimentError.cannotTell(
@@ -59,7 +62,8 @@ package struct DryRun {
     -> ExperimentReport
   {
     if let (backend, leader) = source.copyLab?() {
-      mask.addValues(in: try backend.callEngineAPI(method: "GET", path: "/services", at: leader))
+      services = try backend.callEngineAPI(method: "GET", path: "/services", at: leader).array ?? []
+      mask.addValues(in: .array(services))
     }
     let engine = try makeScratchEngine(formSwarm: formSwarm)
     if line.kind != .fault { try recordDockerCommand(on: engine) }
@@ -105,7 +109,7 @@ package struct DryRun {
     func imageNames(in specs: [JSON]) -> Set<String> {
       Set(specs.compactMap { $0["TaskTemplate"]["ContainerSpec"]["Image"].string.flatMap(ImageCheck.taggedName) })
     }
-    let new = imageNames(in: command.serviceSpecs).subtracting(imageNames(in: source.swarm.services.map { $0["Spec"] }))
+    let new = imageNames(in: command.serviceSpecs).subtracting(imageNames(in: services.map { $0["Spec"] }))
     images = new.sorted().map { ImageCheck(of: $0, answer: command.registryAnswers[$0] ?? source.registry?($0, true)) }
     spec.plannedServices = command.serviceSpecs
     spec.missingImages = images.filter { $0.status == .missing }.map(\.image)
@@ -127,8 +131,8 @@ package struct DryRun {
       images: images)
     if line.kind == .docker("stack deploy") {
       let names = Set((docker?.serviceSpecs ?? []).compactMap { $0["Name"].string })
-      let services = source.swarm.services.filter { names.contains($0["Spec"]["Name"].string ?? "") }
-      summary.manualChanges = ManualChange.find(among: summary.objects, services: services)
+      let deployed = services.filter { names.contains($0["Spec"]["Name"].string ?? "") }
+      summary.manualChanges = ManualChange.find(among: summary.objects, services: deployed)
     }
     summary.copyDifferences = copyDifferences.map(mask.masking(_:))
     summary.caveats = caveats(of: summary)
@@ -151,6 +155,11 @@ package struct DryRun {
     if summary.isLab { return lines }
     if line.kind == .docker("stack deploy"), source.registry == nil {
       lines.append("whether an image's tag has moved, which would replace its tasks; --context asks the manager")
+    }
+    if line.kind == .docker("stack deploy"), docker?.serviceSpecs.count == 1, summary.manualChanges.isEmpty,
+      summary.objects.contains(where: { $0.action == .updated })
+    {
+      lines.append("whether the overwritten settings were made by hand; a stack of one service does not show that")
     }
     let pinned = Set(source.swarm.images.filter { $0.digest != nil }.map(\.reference))
     let unresolved = (docker?.registryAnswers ?? [:]).filter { pinned.contains($0.key) && $0.value.status != 200 }

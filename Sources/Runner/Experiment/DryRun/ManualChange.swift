@@ -22,14 +22,35 @@ struct ManualChange {
       guard change.kind == "service", !change.fields.isEmpty,
         let service = services.first(where: { $0["Spec"]["Name"].string == change.name })
       else { return nil }
-      if let deployed, let written = lastWrite(of: service), written > deployed {
+      if let deployed, let written = lastWrite(of: service), written > deployed,
+        let created = creation(of: service), written - created > pauseLimits.lowerBound
+      {
         let evidence = "the service was changed after the rest of its stack"
         return ManualChange(service: change.name, fields: change.fields, evidence: evidence)
+      }
+      let reverted = change.fields.filter(reversalOfLastUpdate(of: service).contains)
+      if !reverted.isEmpty {
+        return ManualChange(service: change.name, fields: reverted, evidence: "this reverts the service's last update")
       }
       let images = change.fields.filter { $0.path == ObjectChange.imagePath }
       guard !images.isEmpty, hasOtherImageThanDeployed(service["Spec"]) else { return nil }
       return ManualChange(service: change.name, fields: images, evidence: "the last deployment set another image")
     }
+  }
+
+  /// Returns the changes that lead back to the previous spec, which only a lab has. An update that changed the image's
+  /// label was a deployment, and two hidden values cannot be compared.
+  private static func reversalOfLastUpdate(of service: JSON) -> [ObjectChange.Field] {
+    let label = ObjectChange.imageLabel
+    if service["PreviousSpec"].isNull || service["PreviousSpec"]["Labels"][label] != service["Spec"]["Labels"][label] {
+      return []
+    }
+    let differences = ObjectChange.differences(from: ["Spec": service["Spec"]], to: ["Spec": service["PreviousSpec"]])
+    return differences.map { ObjectChange.Field($0) }.filter { $0.before != $0.after }
+  }
+
+  private static func creation(of service: JSON) -> Timestamp? {
+    service["CreatedAt"].string.flatMap { Timestamp(rfc3339: $0) }
   }
 
   /// The progress of an update also moves `UpdatedAt`, whereas each new spec resets `UpdateStatus`.
@@ -39,7 +60,7 @@ struct ManualChange {
 
   private static func endOfLastDeployment(of services: [JSON]) -> Timestamp? {
     let writes = services.compactMap(lastWrite).sorted()
-    let creations = services.compactMap { $0["CreatedAt"].string.flatMap { Timestamp(rfc3339: $0) } }.sorted()
+    let creations = services.compactMap(creation).sorted()
     let pauses = [writes, creations].flatMap { times in zip(times, times.dropFirst()).map { $1 - $0 } }.sorted()
     if pauses.isEmpty { return nil }
     let usual = min(pauses[(pauses.count - 1) / 2], pauseLimits.upperBound)

@@ -41,11 +41,7 @@ struct ObjectChange: Sendable, Hashable {
       let fields = differences(from: oldSpec, to: newSpec, names: names).map { difference in
         let label = "labels." + difference.path.trimmingPrefix("Spec.Labels.")
         let isPlacementLabel = kind == "node" && placementRules.contains { $0.includes(label) }
-        let isHidden = SecretMask.isSensitive(path: difference.path) && !isPlacementLabel
-        let values = difference.values.map { value in
-          value.map { isHidden || HiddenValue($0) != nil ? SecretMask.placeholder : $0 }
-        }
-        return Field(path: difference.path, before: values[0], after: values[1])
+        return Field(difference, isHarmless: isPlacementLabel)
       }
       changes.append(ObjectChange(kind: kind, name: name, action: .updated, fields: fields))
     }
@@ -56,7 +52,8 @@ struct ObjectChange: Sendable, Hashable {
     Dictionary(SwarmSpecExporter.exportObjectSpecs(in: store).map { ($0["id"].string ?? "", $0) }) { $1 }
   }
 
-  private static func differences(from old: JSON, to new: JSON, names: [String: String]) -> [SpecDifference] {
+  /// Compares two specs. `names` maps the IDs of the objects that they refer to.
+  static func differences(from old: JSON, to new: JSON, names: [String: String] = [:]) -> [SpecDifference] {
     let specs = [old, new].map { readableSpec(SpecDifference.replacingIDs(in: $0, by: names)) }
     let found = SpecDifference.differences(between: specs[0], and: specs[1])
     // Only the order of the variables differs, which also replaces the tasks.
@@ -97,6 +94,14 @@ struct ObjectChange: Sendable, Hashable {
 
 extension ObjectChange.Field {
   private static let durationSuffixes: [String] = ["Delay", "Monitor", "Interval", "Timeout", "Period", "Window"]
+
+  init(_ difference: SpecDifference, isHarmless: Bool = false) {
+    let isHidden = SecretMask.isSensitive(path: difference.path) && !isHarmless
+    let values = difference.values.map { value in
+      value.map { isHidden || HiddenValue($0) != nil ? SecretMask.placeholder : $0 }
+    }
+    self.init(path: difference.path, before: values[0], after: values[1])
+  }
 
   var text: String {
     let name = ["Spec.", "TaskTemplate.", "ContainerSpec.", "Mode.Replicated."].reduce(path[...]) {
