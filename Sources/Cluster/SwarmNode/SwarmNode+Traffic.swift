@@ -23,7 +23,7 @@ extension SwarmNode {
   public mutating func drainEndpointEvents() -> [EndpointRecordChange] { engine.drainEndpointEvents() }
 
   /// Reserves the routing mesh's published ports on this node.
-  public mutating func reserveRoutingMeshPorts(_ ports: [RoutingMeshPort]) { engine.reserveMeshPorts(ports) }
+  public mutating func reserveRoutingMeshPorts(_ ports: Engine.MeshPortReservation) { engine.reserveMeshPorts(ports) }
 
   /// The TCP ports on which the machine itself listens: the swarm ports if it is a member, and those of its NFS server.
   public var ownPorts: [UInt16] {

@@ -4,10 +4,17 @@ import Workloads
 
 /// Binds containers' published ports to ports on the host.
 extension Engine {
-  /// Reserves the routing mesh's ports so that no container can publish them.
-  public mutating func reserveMeshPorts(_ ports: [RoutingMeshPort]) {
-    memory.meshPorts = SortedMap(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
+  /// The routing mesh's ports, in a form that all the engines of a swarm can share.
+  public struct MeshPortReservation: Sendable {
+    fileprivate let ports: SortedMap<HostPort, Bool>
+
+    public init(_ ports: [RoutingMeshPort]) {
+      self.ports = SortedMap(ports.map { (HostPort(transport: $0.transport, number: $0.published), true) })
+    }
   }
+
+  /// Reserves the routing mesh's ports so that no container can publish them.
+  public mutating func reserveMeshPorts(_ reservation: MeshPortReservation) { memory.meshPorts = reservation.ports }
 
   mutating func bindPorts(of containerNumber: ContainerNumber) throws(EngineError) {
     let container = disk.containers[existing: containerNumber]

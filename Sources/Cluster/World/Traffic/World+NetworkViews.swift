@@ -37,7 +37,15 @@ extension World {
   /// Applies a node's pending endpoint changes to the endpoint table.
   mutating func applyEndpointEvents(of host: HostID) {
     for event in nodeSlots[host].node.drainEndpointEvents() {
-      handleChangedEndpoints(traffic.endpoints.apply(event, of: host, at: now))
+      let wereStale = traffic.areMeshPortsStale
+      let records = traffic.endpoints.apply(event, of: host, at: now)
+      handleChangedEndpoints(records)
+      // A further task behind known ports needs no search through all endpoints. For a range, that search is faster.
+      if case .joined = event, records.count == 1, let ports = records[0].service?.ports,
+        ports.count < 16, ports.allSatisfy(traffic.meshPorts.contains)
+      {
+        traffic.areMeshPortsStale = wereStale
+      }
     }
     updateRoutingMeshPorts()
   }
@@ -58,8 +66,9 @@ extension World {
     let ports = traffic.endpoints.meshPorts
     if ports == traffic.meshPorts { return }
     traffic.meshPorts = ports
+    let reservation = Engine.MeshPortReservation(ports)
     for host in hosts where self[host].isUp && self[host].clusterID != nil {
-      nodeSlots[host].node.reserveRoutingMeshPorts(ports)
+      nodeSlots[host].node.reserveRoutingMeshPorts(reservation)
     }
   }
 
