@@ -21,13 +21,20 @@ PROGRAMS = {
 }
 STACK = """
 services:
-  front: {image: acme/front, stop_signal: KILL, ports: ["8000:8000"]}
-  ledger: {image: acme/ledger, stop_signal: KILL, volumes: ["scratch:/tmp"]}
+  front:
+    image: acme/front
+    ports: ["8000:8000"]
+    deploy: {placement: {constraints: [node.role == manager]}}
+  ledger:
+    image: acme/ledger
+    stop_signal: KILL
+    volumes: ["scratch:/tmp"]
+    deploy: {placement: {constraints: [node.role == worker]}}
 volumes: {scratch: {}}
 """
 CLUSTER = ["-c", "stack.yml", "--managers", "1", "--workers", "1"]
 REQUESTS = ["--rate", "2", "--timeout", "3s"]
-SCENARIO = ["--fault", "kill-task one(s_ledger)", "--for", "8s", "--max-lost", "3", "--json", *REQUESTS]
+SCENARIO = ["--fault", "kill node-of(s_ledger.1)", "--for", "8s", "--max-lost", "3", "--json", *REQUESTS]
 
 
 class Project:
@@ -89,6 +96,7 @@ def check_hidden_dependency(project):
     real, progress = finish(project.start(*CLUSTER, *SCENARIO, "--containers", "real"), status=1)
     assert "This takes" in progress and "[2/2]" in progress, progress
     assert lost_requests(real) > 3
+    assert "hit nothing" not in real, real
     measured = json.loads(real)["realPrograms"][0]
     connection = {"from": "s_front", "to": "s_ledger", "port": 9000, "protocol": "tcp", "described": False}
     assert measured["connections"] == [connection], measured

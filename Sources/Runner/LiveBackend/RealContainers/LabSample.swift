@@ -44,7 +44,9 @@ package struct LabSample: Archivable {
     sample.startErrors = world.repeatedStartErrors
     if request["details"] == true {
       sample.faultTargets = SampledFaultTargets(of: world)
-      sample.haveFaultsHadEffect = backend.haveFaultsHadEffect
+      // The backend would not count the faults that were active when it was created.
+      sample.haveFaultsHadEffect =
+        world.effectiveFaults > 0 || world.faults.active.contains { world.describeImpactSoFar(of: $0).isAny }
       sample.unmodelled = backend.unmodelled
       sample.missingReplicaCauses = services.flatMap(backend.missingReplicaCauses)
     }
