@@ -10,9 +10,11 @@ import Testing
       echo 'services: {app: {image: nginx}}' > app.yml
       docker stack deploy --detach -c app.yml s
       docker service scale --detach s_app=2
+      docker service create --detach --name broken busybox false
       swarmlab clock advance 20s
       swarmlab clock pause
       swarmlab trace > before
+      swarmlab plan service scale s_app=2 --seeds 1 | grep '^Nothing changes'
       swarmlab plan chaos power-cut worker1 --seeds 1 | grep 'moves from worker1 to manager1'
       swarmlab plan --seeds 2 stack deploy -c - s < app.yml | grep 's_app: Replicas 2 -> 1 (this reverts'
       swarmlab plan stack deploy -c app.yml s --html app.yml 2>&1 | grep 'would replace app.yml'

@@ -30,7 +30,8 @@ struct SwarmChanges: Sendable {
 struct SwarmChangeTracker {
   /// Whether an update is in progress, or a task is starting.
   private(set) var isBusy: Bool = false
-  private(set) var lastChange: Duration = .zero
+  /// When the tasks of each service last changed. The key nil stands for the services and nodes themselves.
+  private var lastChanges: [ServiceID?: Duration] = [:]
   private var commandError: String?
   private let before: Store
   private var latest: Store
@@ -58,12 +59,14 @@ struct SwarmChangeTracker {
 
   mutating func sample(_ store: Store, at time: Duration) {
     let previous = exchange(&latest, with: store)
-    if store.tasks.sharesStorage(with: previous.tasks), store.services.sharesStorage(with: previous.services),
-      store.nodes.sharesStorage(with: previous.nodes)
-    {
+    if !store.services.sharesStorage(with: previous.services) || !store.nodes.sharesStorage(with: previous.nodes) {
+      lastChanges[nil] = time
+    } else if store.tasks.sharesStorage(with: previous.tasks) {
       return
     }
-    lastChange = time
+    store.tasks.forEachChange(since: previous.tasks) { _, old, new in
+      if old?.value.status.state != new?.value.status.state { lastChanges[(new ?? old)?.value.serviceID] = time }
+    }
     isBusy = store.services.contains { $0.value.value.isUpdating } || store.tasks.contains { $0.value.value.isStarting }
   }
 
@@ -72,13 +75,19 @@ struct SwarmChangeTracker {
     changes.objects = ObjectChange.changes(from: before, to: afterCommand)
     if !hasQuorum { changes.problems[""] = "The swarm loses its quorum: no task is replaced, and no command works" }
     var hasSettled = hasQuorum
+    var lastChange = lastChanges[nil] ?? .zero
     for id in Set(before.services.keys + latest.services.keys).sorted() {
       let comparison = ServiceTaskComparison(
         id: id, before: before, after: latest, unrecordedLostNodes: hasQuorum ? [] : lostNodes)
       let tasks = comparison.changes
       guard let name = tasks.first?.service ?? latest.services[id]?.value.name else { continue }
+      if comparison.keepsFailingAsBefore {
+        changes.unstableServices.append(name)
+        continue
+      }
+      lastChange = max(lastChange, lastChanges[id] ?? .zero)
       changes.tasks += tasks
-      if !tasks.isEmpty, wasUnstable(id) { changes.unstableServices.append(name) }
+      if !tasks.isEmpty, comparison.wasUnstable { changes.unstableServices.append(name) }
       changes.dataLeftBehind += DataLeftBehind.find(in: comparison, changes: tasks, application: application)
       guard let service = latest.services[id]?.value else { continue }
       changes.problems[name] = problem(of: service, tasks: tasks)
@@ -88,11 +97,6 @@ struct SwarmChangeTracker {
     }
     if hasSettled { changes.duration = lastChange }
     return changes
-  }
-
-  private func wasUnstable(_ id: ServiceID) -> Bool {
-    before.services[id]?.value.isUpdating == true
-      || before.tasks(of: id).contains { $0.value.isStarting || $0.value.desiredState == .ready }
   }
 
   private func problem(of service: Service, tasks: [TaskChange]) -> String? {
@@ -116,5 +120,5 @@ struct SwarmChangeTracker {
 }
 
 extension Service {
-  fileprivate var isUpdating: Bool { updateStatus?.state == .updating || updateStatus?.state == .rollbackStarted }
+  var isUpdating: Bool { updateStatus?.state == .updating || updateStatus?.state == .rollbackStarted }
 }

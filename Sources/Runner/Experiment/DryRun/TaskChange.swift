@@ -41,6 +41,22 @@ struct ServiceTaskComparison {
     }
   }
 
+  /// Whether the service's tasks were starting, restarting or being updated before the command.
+  var wasUnstable: Bool {
+    before.services[id]?.value.isUpdating == true
+      || before.tasks(of: id).contains { $0.value.isStarting || $0.value.desiredState == .ready }
+  }
+
+  /// Whether the service has the same spec, and its new tasks fail only as its last ones did before the command.
+  var keepsFailingAsBefore: Bool {
+    guard before.services[id]?.value.spec.value == after.services[id]?.value.spec.value else { return false }
+    let earlier = tasksBySlot(in: before).values.flatMap { $0.suffix(2) }.filter {
+      $0.hasFailed && ($0.status.state != .rejected || wasUnstable)
+    }
+    let later = after.tasks(of: id).map(\.value).filter { $0.hasFailed && !before.tasks.contains($0.id) }
+    return !later.isEmpty && Set(later.map(\.status.error)).isSubset(of: earlier.map(\.status.error))
+  }
+
   private func classify(old: SwarmTask?, new: SwarmTask?, failure: SwarmTask?) -> (TaskChange.Kind, reason: String)? {
     if nodeName(of: old).map(unrecordedLostNodes.contains) == true { return (.lost, "the swarm has no leader") }
     if let failure, new == nil || new?.status.state != .running || isRepeated(failure, by: new) {
