@@ -120,6 +120,7 @@ import Testing
         ]
       ],
       ["ContainerSpec": ["Image": "nexus:8082/team/app:3"]], ["ContainerSpec": ["Image": "lab/unheard-of"]],
+      ["ContainerSpec": ["Healthcheck": ["Test": ["CMD", "/check"], "Interval": 1_000_000_000, "Retries": 1]]],
       ["ContainerSpec": ["Image": "nginx:odd-tag", "ReadOnly": true]],
       [
         "ContainerSpec": [

@@ -50,6 +50,7 @@ extension Engine {
     if let check = config.healthCheck, check.command != nil, check.test == capturedCheck {
       config.healthCheck?.test = Self.standInHealthCheck
     }
+    allowTimeToStart(&config, service: spec.task?.serviceName ?? "")
     var host = spec.host.value
     host.groupAdd = nil
     if host.logDriver != "none" { host.logDriver = "" }
@@ -67,6 +68,21 @@ extension Engine {
     spec.host = Shared(host)
   }
 
+  /// Keeps a captured health check from giving up before the model listens. The real program was quick enough, whereas
+  /// the model's start-up time is an estimate.
+  private func allowTimeToStart(_ container: inout ContainerConfig, service: String) {
+    guard let reference = try? ImageReference(container.image), let image = localImage(of: reference) else { return }
+    var check = (container.healthCheck ?? HealthCheck()).fillingUnsetFields(from: image.config.healthCheck)
+    guard check.test == Self.standInHealthCheck else { return }
+    let library = config.library.value
+    let startup =
+      library.standIns[service]?.startup ?? library.persona(named: image.persona, tag: image.personaTag).startup
+    if max(check.startPeriod, check.effectiveInterval) > startup { return }
+    if check.startPeriod == .zero { check.startInterval = check.effectiveInterval }
+    check.startPeriod = startup + .seconds(1)
+    container.healthCheck = check
+  }
+
   /// Returns the program that stands in for a task that ended in the real swarm; nil for any other container.
   func capturedEnding(of containerNumber: ContainerNumber) -> ResolvedCommand? {
     guard let outcome = capturedOutcome(of: containerNumber), outcome != .runs else { return nil }
@@ -80,7 +96,11 @@ extension Engine {
   func hiddenCommandReason(of containerNumber: ContainerNumber) -> String? {
     guard config.captured != nil else { return nil }
     let commandLine = disk.containers[existing: containerNumber].config.value.commandLine
-    return commandLine.contains { HiddenValue($0) != nil } ? "the capture hides it" : nil
+    let hidden = commandLine.compactMap { HiddenValue($0) }
+    if hidden.isEmpty { return nil }
+    // A capture keeps the flags on which a proxy's routes depend.
+    let isProxy = lookUpPersonaReadOnly(of: containerNumber).proxyKind != nil
+    return isProxy && hidden.allSatisfy { $0.kept.hasPrefix("--") } ? nil : "the capture hides it"
   }
 
   /// Returns why a server replaces a main process that has exited; nil if the real one may have exited too.
@@ -93,6 +113,11 @@ extension Engine {
     guard capturedOutcome(of: containerNumber) == .runs else { return proxy }
     let labels = disk.containers[existing: containerNumber].config.value.labels
     return proxy.knownToStart(hasStarted: labels.contains(Self.restoredLabel))
+  }
+
+  /// Returns why a probe's command cannot run, if it stands in for a captured health check.
+  func capturedHealthCheckReason(for command: [String]) -> String? {
+    command.elementsEqual(Self.standInHealthCheck.dropFirst()) ? "it needs the real program" : nil
   }
 
   private func capturedOutcome(of containerNumber: ContainerNumber) -> CapturedEnvironment.Outcome? {

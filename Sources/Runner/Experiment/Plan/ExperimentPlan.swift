@@ -146,6 +146,7 @@ package struct ExperimentPlan: Sendable {
       guard let service = application.facts[finding.service]?.service else { continue }
       changed.overrides[service.stackName, default: emptyOverrideFile(forStack: service.stackName)]
         .add(finding.change, toService: service.shortName)
+      changed.labels += restore?.labels(pinning: service.name, by: finding.change) ?? []
     }
     var plan = try ExperimentPlan(changed, ExperimentInputReader(files))
     plan.scenarios = scenarios

@@ -3,6 +3,7 @@ import Engine
 import EngineTypes
 import OSSupport
 import SimBase
+import SwarmManager
 
 /// A captured swarm, prepared for `SwarmRestorer`. It depends on no seed, and reads no file of this machine.
 struct RestorePlan: Sendable {
@@ -74,6 +75,25 @@ struct RestorePlan: Sendable {
     let stacks = stackServices.filter { !$0.stackName.isEmpty && keys.contains($0.shortName) }.map(\.stackName)
     let candidates = Set(stacks).filter { name in stacks.count { $0 == name } * 2 > keys.count }
     return candidates.count == 1 ? candidates.first : nil
+  }
+
+  /// Returns the node labels that a remedy's constraints need, on the nodes where the service runs. A service that is
+  /// new gets the last active node.
+  func labels(pinning service: String, by change: ServiceOverride) -> [ExperimentSpec.NodeLabel] {
+    let ids = services.first { $0.name == service }?.tasks.filter(\.isRunning).map(\.node) ?? []
+    let holders =
+      ids.isEmpty
+      ? Array(nodes.filter { !$0.isDown && $0.availability == "active" }.suffix(1))
+      : nodes.filter { ids.contains($0.capturedID) }
+    return change.settings["deploy"]["placement"]["constraints"].strings.compactMap { text in
+      guard let rule = try? PlacementConstraint(text), rule.op == .equal, rule.key.hasPrefix("node.labels.") else {
+        return nil
+      }
+      let key = String(rule.key.trimmingPrefix("node.labels."))
+      if holders.isEmpty || nodes.contains(where: { $0.labels.contains(key) }) { return nil }
+      return ExperimentSpec.NodeLabel(
+        nodes: holders.map(\.name).joined(separator: ","), key: key, value: rule.value, origin: "--label")
+    }
   }
 
   /// Returns what the lab's engines must know. The registries of `laterImages` are outside the lab too.

@@ -100,6 +100,10 @@ struct SwarmRestorer {
     for key in ["Labels", "Orchestration", "Raft", "Dispatcher", "EncryptionConfig"] where !captured[key].isNull {
       spec[field: key] = captured[key]
     }
+    if captured["Dispatcher"]["HeartbeatPeriod"].int ?? .max < Duration.milliseconds(500).nanoseconds {
+      spec[field: "Dispatcher"] = current["Spec"]["Dispatcher"]
+      gaps.append("the swarm's heartbeat period is under 500ms; here it has the default")
+    }
     if let expiry = captured["CAConfig"]["NodeCertExpiry"].int {
       spec[field: "CAConfig"] = ["NodeCertExpiry": .int(expiry)]
     }

@@ -6,8 +6,9 @@ import SimKernel
 extension SteadyState {
   /// Waits until no update is in progress and the replica counts have stopped changing.
   static func awaitEndOfDeployment(of plan: ExperimentPlan, on backend: any ExperimentBackend) throws(ExperimentError) {
-    let ending = plan.restore?.endingServices ?? []
-    let services = plan.services.filter { !ending.contains($0) }
+    // The update of a service whose tasks cannot run never ends.
+    let idle = plan.restore?.idleServices ?? []
+    let services = plan.services.filter { !idle.contains($0) }
     let deadline = backend.now + ExperimentSpec.maxDuration
     var calmSince = backend.now
     var previous = backend.countReplicas(of: services, from: manager)
