@@ -179,7 +179,8 @@ extension Engine {
       if reason == nil, probe.command.contains(where: { $0.includes("https://") }) { reason = "TLS is not modelled" }
     }
     guard let reason else { return nil }
-    memory.running[existing: containerNumber].substitutions.healthCheckReason = reason
+    memory.running[existing: containerNumber].substitutions.healthCheckReason =
+      capturedHealthCheckReason(for: probe.command) ?? reason
     let run = memory.running[existing: containerNumber]
     return run.hungAt == nil && run.process?.isStarting == false ? 0 : 1
   }
