@@ -27,6 +27,8 @@ public final class EngineRelease: Sendable {
   public let reportsPullErrorInTask: Bool
   /// Whether a worker gives its containers the swap options of their service.
   public let appliesServiceSwapOptions: Bool
+  /// Whether `--subnet 0.0.0.0/22` gives a local network any free subnet of that size.
+  public let allocatesSubnetsBySize: Bool
   /// A container's `ulimit -n`; nil if it is the machine's.
   public let containerFileLimit: (soft: Int64, hard: Int64)?
   /// Whether `docker image ls` prints the columns IMAGE, ID, DISK USAGE, CONTENT SIZE and EXTRA.
@@ -68,6 +70,8 @@ public final class EngineRelease: Sendable {
     // Source: moby/moby `daemon/cluster/executor/container` (`controller.go`, `container.go`).
     reportsPullErrorInTask = row(v28: false, v29: true)
     appliesServiceSwapOptions = row(v28: false, v29: true)
+    // Source: measured on a real 29.7.2 engine.
+    allocatesSubnetsBySize = row(v28: false, v29: true)
     // Source: the release notes of Docker Engine 29.0.0; containerd's unit no longer raises systemd's limit.
     containerFileLimit = row(v28: nil, v29: (soft: 1_024, hard: 524_288))
     // Source: docker/cli `cli/command/image/list.go`, `cli/command/commands/commands.go`.

@@ -1,14 +1,19 @@
 import Addresses
+import EngineTypes
 import SimBase
 
 // Subnet allocation and validation for an engine's networks.
 
 extension Engine {
   /// Returns the lowest free subnet in the default address pools.
-  private func lowestFreeSubnet() throws(EngineError) -> IPv4Subnet {
+  private func lowestFreeSubnet(length: Int? = nil) throws(EngineError) -> IPv4Subnet {
     let own = disk.networks.values.compactMap { $0.isConfigOnly ? nil : $0.subnet }
     let blocked = (own + config.hostSubnets).sorted()
-    guard let free = IPAMAddressSpace.lowestFreeSubnet(in: DefaultAddressPool.local, avoiding: blocked) else {
+    var pools: [DefaultAddressPool] = DefaultAddressPool.local
+    if let length {
+      pools = pools.filter { $0.block.prefixLength <= length }.map { DefaultAddressPool($0.block, subnetLength: length) }
+    }
+    guard let free = IPAMAddressSpace.lowestFreeSubnet(in: pools, avoiding: blocked) else {
       throw .network(.poolsUsedUp)
     }
     return free
@@ -34,8 +39,13 @@ extension Engine {
       // Only IPv6 subnets were requested, so add an IPv4 one.
       configs.append(SubnetConfig(subnet: try lowestFreeSubnet().description))
     } else {
-      for config in configs {
+      for (index, config) in configs.enumerated() {
         guard let subnet = IPv4Subnet(config.subnet) else { continue }
+        if subnet.base == .any, config == SubnetConfig(subnet: config.subnet), dockerVersion.release.allocatesSubnetsBySize {
+          let length: Int? = subnet.prefixLength == 0 ? nil : subnet.prefixLength
+          configs[index].subnet = try lowestFreeSubnet(length: length).description
+          continue
+        }
         if overlapsExistingSubnet(subnet) { throw .network(.poolOverlap) }
         isOwnChoice = false
       }

@@ -11,7 +11,7 @@ extension GoValue {
     case .bool: self = .bool(json.bool ?? false)
     case .string: self = .string(json.string ?? "")
     case .int: self = .int(json.int ?? 0)
-    case .uint: self = .uint(UInt64(clamping: json.int ?? 0))
+    case .uint: self = .uint(json.double ?? 0 > 0x1p63 ? .max : UInt64(clamping: json.int ?? 0))
     case .float: self = .float(json.double ?? 0)
     case .bytes: self = .bytes(json.string.map(decodedBase64) ?? [])
     case .time: self = .time(json.string.flatMap(parseGoTime))

@@ -81,7 +81,7 @@ struct NetworkInspectOperation: PendingAPIOperation {
       var found = try NetworkNameResolver(local: local, swarm: swarm).findNetworkToInspect(term, scope: scope)
       countsSwarmAddresses = countsAddresses && swarm.contains { $0.value.id.description == found.id }
       // A worker knows only the addresses of its own endpoints.
-      if countsAddresses && !countsSwarmAddresses { found.allocatedAddresses = found.localAddresses }
+      if countsAddresses && !countsSwarmAddresses { found.allocatedAddresses = found.localAddresses(on: node.engine) }
       guard found.isOverlayInUse || countsSwarmAddresses else {
         return context.respond(.networkResponse(found))
       }

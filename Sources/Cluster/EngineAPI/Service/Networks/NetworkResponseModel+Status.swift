@@ -8,8 +8,12 @@ import SwarmModel
 ///
 /// Source: moby/moby `daemon/libnetwork/ipams/defaultipam/address_space.go` (`allocationStatus`).
 extension NetworkResponseModel {
-  /// The addresses of the endpoints on this node.
-  var localAddresses: [String] { (containers ?? []).flatMap { [$0.ipv4, $0.ipv6] } }
+  /// Returns the addresses of the engine's endpoints, and of the gateways, which the network's config may leave out.
+  func localAddresses(on engine: Engine) -> [String] {
+    let record: EngineNetwork? = EngineNetworkID(id).flatMap { engine.network($0) }
+    let gateways: [String?] = [record?.gateway?.description, record?.ipv6Config?.gateway.ipv6Text]
+    return (containers ?? []).flatMap { [$0.ipv4, $0.ipv6] } + gateways.compactMap { $0 }
+  }
 
   /// Returns the addresses that the swarm has allocated on this network. An ended task has given its address back.
   func swarmAddresses(nodes: [NodeWithManagerStatus], tasks: [Shared<SwarmTask>], services: [ServiceWithTaskCounts])
