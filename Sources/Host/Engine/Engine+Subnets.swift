@@ -11,7 +11,9 @@ extension Engine {
     let blocked = (own + config.hostSubnets).sorted()
     var pools: [DefaultAddressPool] = DefaultAddressPool.local
     if let length {
-      pools = pools.filter { $0.block.prefixLength <= length }.map { DefaultAddressPool($0.block, subnetLength: length) }
+      pools = pools.filter { $0.block.prefixLength <= length }.map {
+        DefaultAddressPool($0.block, subnetLength: length)
+      }
     }
     guard let free = IPAMAddressSpace.lowestFreeSubnet(in: pools, avoiding: blocked) else {
       throw .network(.poolsUsedUp)
@@ -41,7 +43,9 @@ extension Engine {
     } else {
       for (index, config) in configs.enumerated() {
         guard let subnet = IPv4Subnet(config.subnet) else { continue }
-        if subnet.base == .any, config == SubnetConfig(subnet: config.subnet), dockerVersion.release.allocatesSubnetsBySize {
+        if subnet.base == .any, config == SubnetConfig(subnet: config.subnet),
+          dockerVersion.release.allocatesSubnetsBySize
+        {
           let length: Int? = subnet.prefixLength == 0 ? nil : subnet.prefixLength
           configs[index].subnet = try lowestFreeSubnet(length: length).description
           continue
