@@ -2,6 +2,7 @@ import DockerCLI
 import EngineTransport
 import EngineTypes
 import OSSupport
+import SimBase
 
 #if canImport(Darwin)
   import Darwin
@@ -39,12 +40,15 @@ final class CurrentProcessCLIHost: CLIHost {
   }
 
   func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
-    do {
-      if let bytes = substitutes[path] { return bytes }
-      return try Files.read(path)
-    } catch {
+    if let bytes = substitutes[path] { return bytes }
+    // A device or a pipe may never end.
+    let limit = Files.isRegularFile(path) ? Int.max : InputLimits.archiveBytes
+    let bytes: [UInt8]
+    do { bytes = try Files.read(path, stoppingAfter: limit) } catch {
       throw HostFileError(reason: CurrentProcessCLIHost.errorMessage(error))
     }
+    if bytes.count > limit { throw HostFileError(reason: "it is larger than the limit of \(limit >> 20) MiB") }
+    return bytes
   }
 
   func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
