@@ -12,6 +12,8 @@ import Testing
       docker service scale --detach s_app=2
       docker service create --detach --name broken busybox false
       swarmlab clock advance 20s
+      swarmlab capture swarm.json
+      swarmlab plan service scale s_app=3 --from swarm.json --seeds 1 --max-outage 1s
       swarmlab clock pause
       swarmlab trace > before
       swarmlab plan service scale s_app=2 --seeds 1 | grep '^Nothing changes'

@@ -4,6 +4,13 @@ import World
 extension ScenarioResult {
   /// Adds what a dry run changed, and drops the findings about services that it left alone.
   mutating func add(_ changes: SwarmChanges) {
+    let failing = changes.servicesFailingAsBefore
+    for port in ports where failing.contains(port.service) {
+      unmeasured.append("\(port.name) is left out, as \(port.service) keeps failing without the command")
+    }
+    ports.removeAll { failing.contains($0.service) }
+    services.removeAll { failing.contains($0.name) }
+    findings.removeAll { failing.contains($0.service) }
     let affected = Set(changes.tasks.map(\.service) + [""])
     findings.removeAll { finding in
       let isSettingOnly = finding.kind == .severalWriters && changes.objects.allSatisfy { $0.name != finding.service }

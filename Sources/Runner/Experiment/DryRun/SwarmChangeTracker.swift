@@ -14,6 +14,8 @@ struct SwarmChanges: Sendable {
   var problems: SortedMap<String, String> = [:]
   /// The services whose tasks were already starting, restarting or being updated.
   var unstableServices: [String] = []
+  /// The unstable services whose failures are not the command's doing.
+  var servicesFailingAsBefore: Set<String> = []
   /// The time until the last change; nil if the swarm had not settled at the end of the run.
   var duration: Duration?
 
@@ -83,6 +85,7 @@ struct SwarmChangeTracker {
       guard let name = tasks.first?.service ?? latest.services[id]?.value.name else { continue }
       if comparison.keepsFailingAsBefore {
         changes.unstableServices.append(name)
+        changes.servicesFailingAsBefore.insert(name)
         continue
       }
       lastChange = max(lastChange, lastChanges[id] ?? .zero)

@@ -54,6 +54,8 @@ struct ServiceTaskComparison {
       $0.hasFailed && ($0.status.state != .rejected || wasUnstable)
     }
     let later = after.tasks(of: id).map(\.value).filter { $0.hasFailed && !before.tasks.contains($0.id) }
+    // The copy of a capture has no history of failures.
+    if earlier.isEmpty { return wasUnstable && !later.isEmpty }
     return !later.isEmpty && Set(later.map(\.status.error)).isSubset(of: earlier.map(\.status.error))
   }
 
