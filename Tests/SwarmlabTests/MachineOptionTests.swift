@@ -21,7 +21,7 @@ import Testing
       docker service create -d --name arm --mode global --constraint node.platform.arch==aarch64 nginx >&2
       docker service create -d --name old --mode global -e MYSQL_ROOT_PASSWORD=x mysql:5.7 >&2
       swarmlab clock advance 30s >&2
-      for name in arm old; do docker service ps $name --format '{{.Node}}' | sort | xargs; done
+      for name in arm old; do docker service ps $name --format '{{.Node}} {{.CurrentState}}' | awk '/Running/ { print $1 }' | sort | xargs; done
       """)
     #expect(
       found.lines == [
