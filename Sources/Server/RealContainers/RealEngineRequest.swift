@@ -234,7 +234,7 @@ extension RealContainerRuntime {
     }
     try await runOnNewThread { [self, request, renamed, engine] in
       var hasNames = false
-      try LibCurl.shared.get().performTransfer(request, to: engine.settings.host, timeoutSeconds: 0) { head in
+      try engine.connection.transfer(request) { head in
         hasNames = !renamed.isEmpty && (head.status >= 400 || forwardedRequest.request.target.hasPrefix("/stats"))
         return (try? client(.head(EngineResponse(status: head.status, headers: head.headers.endToEnd))).wait()) ?? false
       } onBody: { bytes in

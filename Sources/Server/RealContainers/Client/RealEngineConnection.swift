@@ -20,7 +20,6 @@ final class RealEngineConnection: Sendable {
     self.settings = settings
     // List the libraries that the sidecar needs before TLS loads others.
     _ = SidecarImage.libraries
-    LibCurl.connections.withLockedValue { $0[settings.host] = self }
   }
 
   func send(_ request: EngineRequest, timeout: Duration?) throws -> EngineResponse {
