@@ -1,4 +1,6 @@
+import Capture
 import EngineTypes
+import Experiment
 import InProcessBackend
 import LabFiles
 import OSSupport
@@ -63,6 +65,9 @@ struct Fuzzer {
       case "image:": refusal = try rejectionMessageForPersona(yaml: input)
       case "lab:": refusal = try rejectionMessageForLabFile(String(input.dropFirst("lab: ".count)))
       case "import:": refusal = try rejectionMessageForImport(of: String(input.dropFirst("import: ".count)))
+      case "capture:":
+        try restoreCapture(String(input.dropFirst("capture: ".count)))
+        return nil
       default: refusal = try rejectionMessage(runningScript: input, on: cluster)
       }
     } catch { return "\(error)" }
@@ -115,6 +120,13 @@ struct Fuzzer {
     var lesson = try ImportedLesson.read(path, pictureFolder: "pictures")
     let labFile = try lesson.recordLabFile(named: "fuzz") { try InProcessBackend($0, seed: $1) }
     return labFile == nil ? "there are no commands" : nil
+  }
+
+  private func restoreCapture(_ text: String) throws {
+    var spec = ExperimentSpec()
+    spec.captured = try CapturedSwarm(bytes: Array(text.utf8), source: "fuzz")
+    let plan = try ExperimentPlan(spec, ExperimentInputReader(RecordedExperimentInput()))
+    _ = try plan.restoreCapturedSwarm(on: InProcessBackend(plan, seed: 1))
   }
 
   private func rejectionMessageForPersona(yaml text: String) throws -> String? {
