@@ -19,7 +19,7 @@ import Testing
     #expect(
       outcome.output == """
 
-        ; <<>> DiG 9.18.49-1~deb12u3-Debian <<>> who
+        ; <<>> DiG 9.20.10 <<>> who
         ;; global options: +cmd
         ;; Got answer:
         ;; ->>HEADER<<- opcode: QUERY, status: NOERROR, id: 41747

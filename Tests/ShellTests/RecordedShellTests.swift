@@ -34,7 +34,7 @@ import Testing
 
   @Test(
     "each recorded shell command prints what a real shell prints",
-    arguments: [("shell.txt", 200), ("jq.txt", 40), ("diff-and-pagers.txt", 10)])
+    arguments: [("shell.txt", 200), ("jq.txt", 40), ("diff-and-pagers.txt", 10), ("options.txt", 25)])
   func messages(file: String, minimumCount: Int) {
     let cases = Self.cases(in: file)
     #expect(cases.count >= minimumCount)
