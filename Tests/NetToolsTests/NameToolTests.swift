@@ -41,7 +41,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("+short tasks.who", "10.0.1.5\n10.0.1.4\n"), ("+short who @10.0.0.1 A", "10.0.1.2\n"),
+    ("+short tasks.who", "10.0.1.5\n10.0.1.4\n"), ("+short who @127.0.0.11 A", "10.0.1.2\n"),
     ("+short -x 10.0.1.2", "who.1.abc.app.\n"), ("+short none", ""), ("+short who MX", ""),
     ("+noall +answer tasks.who", "tasks.who.\t\t600\tIN\tA\t10.0.1.5\ntasks.who.\t\t600\tIN\tA\t10.0.1.4\n"),
   ])

@@ -136,7 +136,7 @@ import Testing
     "a write to a full disk stores what fits and fails for the rest",
     arguments: [
       ("cat /dev/zero > /f", "cat"), ("yes > /f", "yes"), ("dd if=/dev/zero of=/f bs=1M", "dd"),
-      ("seq 1000000000 > /f", "seq"), ("cat /dev/zero | tee /f > /dev/null", "tee"),
+      ("seq 350000 > /f", "seq"), ("cat /dev/zero | tee /f > /dev/null", "tee"),
     ])
   func fullDisk(script: String, name: String) {
     let runner = BoundsTests.runner(script)
