@@ -132,7 +132,7 @@ let package = Package(
       exclude: ["Application/images.yml"]
     ),
     module(
-      "Runner", "RealSwarmBackend", ["Experiment", "Simulation", nio("NIOCore"), nio("NIOHTTP1"), nio("NIOPosix")]),
+      "Runner", "RealSwarmBackend", ["Experiment", "Simulation"]),
     module("Runner", "InProcessBackend", ["Chaos", "Experiment", "Explain", "GuestCLI"]),
     module("Runner", "LiveBackend", ["InProcessBackend", "LabClient"]),
     module("Runner", "Lessons", ["EmbeddedFiles", "LiveBackend"]),
