@@ -72,7 +72,9 @@ struct SwarmChangeTracker {
     isBusy = store.services.contains { $0.value.value.isUpdating } || store.tasks.contains { $0.value.value.isStarting }
   }
 
-  func changes(of application: ApplicationDescription, hasQuorum: Bool, lostNodes: Set<String>) -> SwarmChanges {
+  func changes(
+    of application: ApplicationDescription, from steady: SteadyState, hasQuorum: Bool, lostNodes: Set<String>
+  ) -> SwarmChanges {
     var changes = SwarmChanges(commandError: commandError)
     changes.objects = ObjectChange.changes(from: before, to: afterCommand)
     if !hasQuorum { changes.problems[""] = "The swarm loses its quorum: no task is replaced, and no command works" }
@@ -83,7 +85,7 @@ struct SwarmChangeTracker {
         id: id, before: before, after: latest, unrecordedLostNodes: hasQuorum ? [] : lostNodes)
       let tasks = comparison.changes
       guard let name = tasks.first?.service ?? latest.services[id]?.value.name else { continue }
-      if comparison.keepsFailingAsBefore {
+      if comparison.keepsFailingAsBefore(hadLastingTask: steady.replicas.contains(name)) {
         changes.unstableServices.append(name)
         changes.servicesFailingAsBefore.insert(name)
         continue

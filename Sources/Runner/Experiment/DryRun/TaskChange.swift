@@ -47,15 +47,16 @@ struct ServiceTaskComparison {
       || before.tasks(of: id).contains { $0.value.isStarting || $0.value.desiredState == .ready }
   }
 
-  /// Whether the service has the same spec, and its new tasks fail only as its last ones did before the command.
-  var keepsFailingAsBefore: Bool {
+  /// Returns whether the service has the same spec, and its new tasks fail only as they did before the command.
+  func keepsFailingAsBefore(hadLastingTask: Bool) -> Bool {
     guard before.services[id]?.value.spec.value == after.services[id]?.value.spec.value else { return false }
     let earlier = tasksBySlot(in: before).values.flatMap { $0.suffix(2) }.filter {
       $0.hasFailed && ($0.status.state != .rejected || wasUnstable)
     }
     let later = after.tasks(of: id).map(\.value).filter { $0.hasFailed && !before.tasks.contains($0.id) }
     // The copy of a capture has no history of failures.
-    if earlier.isEmpty { return wasUnstable && !later.isEmpty }
+    let hadOnlyBriefTasks = !hadLastingTask && before.tasks(of: id).contains { !$0.value.isUnplaced }
+    if earlier.isEmpty { return (wasUnstable || hadOnlyBriefTasks) && !later.isEmpty }
     return !later.isEmpty && Set(later.map(\.status.error)).isSubset(of: earlier.map(\.status.error))
   }
 

@@ -99,7 +99,8 @@ final class ScenarioExecutor {
         explain: backend.missingReplicaCauses
       ).findings
     if let tracker {
-      result.add(tracker.changes(of: plan.application, hasQuorum: after != nil, lostNodes: impact.lostNodes))
+      result.add(
+        tracker.changes(of: plan.application, from: steady, hasQuorum: after != nil, lostNodes: impact.lostNodes))
     }
     result.extendOutagesOfServicesWithDataLoss()
     if let service = scenario.serviceToRecover {
