@@ -109,14 +109,7 @@ private func boxes() throws -> EngineAPIFixture {
     #expect(top["Titles"] == Recorded.answer("/containers/plain-box/top")["Titles"])
     #expect(top["Processes"][0][4] == "00:00" && top["Processes"][0][7] == "sleep 100000")
     let path = "/containers/plain-box/stats?stream=false&one-shot=true"
-    let one = try bench.get(path)
-    let recorded = Recorded.answer(path).fields ?? []
-    #expect(one.fields?.map(\.key) == recorded.map(\.key))
-    // The recorded engine had cgroup v1, which has other counters for CPU and memory.
-    for field in recorded where !["cpu_stats", "memory_stats"].contains(field.key) {
-      #expect(form(one[field.key], field.key) == form(field.value, field.key))
-    }
-    #expect(one["memory_stats"].fields?.map(\.key) == ["usage", "stats", "limit"])
+    #expect(form(try bench.get(path)) == form(Recorded.answer(path)))
     let two = try bench.get("/containers/plain-box/stats?stream=false")
     #expect(two["name"] == "/plain-box" && two["preread"] != "0001-01-01T00:00:00Z")
     let spent = (two["cpu_stats"], two["precpu_stats"])

@@ -25,9 +25,8 @@ struct BodyComparison {
 
   /// The fields that show the recording machines' registry mirror and cgroup v1, which a lab does not have.
   private static let setUpFields: [String] = [
-    ".RegistryConfig.IndexConfigs", ".RegistryConfig.Mirrors", ".KernelMemory", ".KernelMemoryTCP", ".OomKillDisable",
-    ".HostConfig.CgroupnsMode", ".cpu_stats.cpu_usage.percpu_usage", ".precpu_stats.cpu_usage.percpu_usage",
-    ".memory_stats.max_usage", ".memory_stats.stats",
+    ".RegistryConfig.IndexConfigs", ".RegistryConfig.Mirrors", ".OomKillDisable",
+    ".HostConfig.CgroupnsMode",
   ]
 
   private mutating func objects(_ expected: [JSON.Field], _ actual: [JSON.Field], _ path: String) {

@@ -18,6 +18,8 @@ public struct ContainerStats: Sendable, Hashable {
   public var systemNanoseconds: UInt64
   /// Memory in use, in bytes.
   public var memory: UInt64
+  /// Peak memory usage, in bytes.
+  public var memoryPeak: UInt64
   /// The container's memory limit, or else the machine's memory, in bytes.
   public var memoryLimit: UInt64
   /// The number of processes in the container.
@@ -83,7 +85,7 @@ extension Engine {
     let isUp = container.state.status == .running || container.state.status == .paused
     let limit = container.host.value.memory > 0 ? UInt64(container.host.value.memory) : config.memory
     var stats = ContainerStats(
-      cpuNanoseconds: 0, systemNanoseconds: UInt64(now.nanoseconds) * UInt64(config.cpus), memory: 0,
+      cpuNanoseconds: 0, systemNanoseconds: UInt64(now.nanoseconds) * UInt64(config.cpus), memory: 0, memoryPeak: 0,
       memoryLimit: limit, processes: 0, interfaces: [])
     if !isUp { return stats }
     let weight = FNV.hash(container.config.value.image)
@@ -96,6 +98,7 @@ extension Engine {
     // Memory held by shell processes is counted in whole mebibytes.
     let held = UInt64(memory.running[number]?.process?.lastMeasuredMemory ?? 0) & ~0xF_FFFF
     stats.memory = min(limit, base + held + seconds % 60 * 4_096)
+    stats.memoryPeak = min(limit, base + 4_800_000)
     for index in container.endpoints.indices where container.endpoints[index].address != nil {
       stats.interfaces.append(
         ContainerStats.InterfaceTraffic(

@@ -211,10 +211,11 @@ extension JSONWriter {
 
   private mutating func writeKernelFeatures(for version: APIVersion, isDebugEnabled isDebugging: Bool) {
     let abilities: [StaticString] = [
-      "MemoryLimit", "SwapLimit", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
+      "MemoryLimit", "SwapLimit", "KernelMemoryTCP", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
       "IPv4Forwarding",
     ]
     for key in abilities { field(key, true) }
+    if version < APIVersion("1.42") { field("KernelMemory", true) }
     if version < APIVersion("1.50") {
       field("BridgeNfIptables", false)
       field("BridgeNfIp6tables", false)
