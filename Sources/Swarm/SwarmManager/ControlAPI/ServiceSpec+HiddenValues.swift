@@ -43,8 +43,11 @@ extension [String] {
     func name(of variable: String) -> Substring { variable.prefix { $0 != "=" } }
     let hiddenByName = Dictionary(grouping: stored.filter { HiddenValue($0) != nil }, by: name)
     if hiddenByName.isEmpty { return }
+    // A capture also hides a name that could be part of a key.
+    let nameless = stored.filter { HiddenValue($0)?.kept == "" }
     self = map { variable in
-      hiddenByName[name(of: variable)]?.first { HiddenValue($0)?.matches(variable) == true } ?? variable
+      let candidates = hiddenByName[name(of: variable), default: []] + nameless
+      return candidates.first { HiddenValue($0)?.matches(variable) == true } ?? variable
     }
   }
 
