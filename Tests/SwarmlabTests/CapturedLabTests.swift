@@ -8,7 +8,7 @@ import Testing
       web:
         image: nginx:1.27
         ports: ["8080:80"]
-        environment: {API_TOKEN: "${TOKEN:-first-token}"}
+        environment: {API_TOKEN: "${TOKEN:-first-token}", empty: ""}
         command: [sh, -c, "exec nginx -g 'daemon off;' # hunter2"]
         healthcheck: {test: "true hunter2", interval: 2s}
         secrets: [key]

@@ -43,6 +43,7 @@ extension LabModel {
       }
     case .save: save()
     case .openSaved: savedFile.map { copy($0) { "swarmlab up --name \($0) --from saved.swarmlab" } }
+    case .openCapture: openCapture()
     case .switchLab: switchLab()
     }
   }
@@ -262,6 +263,16 @@ extension LabModel {
   private mutating func save() -> [String] {
     savedFile = state
     return ["swarmlab save saved.swarmlab"]
+  }
+
+  /// Captures the swarm and restores it as a new lab, which has the swarm's objects and nodes, but none of their files.
+  private mutating func openCapture() -> [String]? {
+    guard state.hasQuorum, let manager = state.runningManagers.last else { return nil }
+    let nodeFacts = state.facts.filter { $0.key.hasPrefix("node ") || $0.key.hasPrefix("engine ") }
+    let restored = State(
+      managers: state.managers, workers: state.workers, facts: state.facts.swarmPart.merging(nodeFacts) { $1 })
+    let capture = #"(eval "$(swarmlab env \#(manager))"; swarmlab capture --with-configs swarm.json)"#
+    return [Self.settle, capture] + copy(restored) { "swarmlab up --name \($0) --from swarm.json --seed 1 --speed 20" }
   }
 
   private mutating func switchLab() -> [String]? {

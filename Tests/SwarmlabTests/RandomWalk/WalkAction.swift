@@ -10,7 +10,7 @@ struct WalkAction: Equatable {
     case nodeDown, nodeUp, nodeRestart, slowNode, grow, upgrade
     case stopAndUp, killServer
     case rewindCommand, rewindToInstant, undoRewind
-    case fork, forkAtInstant, save, openSaved, switchLab
+    case fork, forkAtInstant, save, openSaved, openCapture, switchLab
 
     /// How often it is drawn, relative to the others.
     var weight: Int {
