@@ -16,6 +16,7 @@ Placement = dict[tuple[str, str], tuple[str, str | None]]
 Counts = dict[tuple[str, str], int]
 
 STACK = """
+version: "3.9"
 x-base: &base {image: busybox, command: sleep 9999, stop_signal: KILL, networks: [host]}
 services:
   web:
@@ -36,7 +37,7 @@ networks: {host: {external: true}}
 volumes: {data: {}}
 """
 DRAIN = ["node", "update", "--availability", "drain", "real-beta"]
-DEPLOY = ["stack", "deploy", "--detach", "-c", "shop.yml", "shop"]
+DEPLOY = ["stack", "deploy", "-c", "shop.yml", "shop"]
 TIMEOUT_SECONDS = 180
 
 
