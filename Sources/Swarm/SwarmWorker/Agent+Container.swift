@@ -205,6 +205,9 @@ extension Agent {
   /// Returns why a task's container spec is invalid, or nil if it is valid.
   func validationError(for task: SwarmTask, spec: TaskContainerSpec) -> String? {
     if spec.image.isEmpty { return "dockerexec: image required" }
+    for port in task.endpoint?.ports ?? [] where port.mode == .host && port.targetPort > UInt16.max {
+      return "invalid port specification: \"\(port.targetPort)\""
+    }
     for mount in spec.mounts {
       if !mount.target.hasPrefix("/") { return "invalid mount target, must be an absolute path: \(mount.target)" }
       switch mount.kind {
@@ -294,7 +297,7 @@ extension TaskContainerSpec {
 extension PortConfig {
   /// The port within the container.
   fileprivate var containerPort: ContainerPort {
-    ContainerPort(UInt16(targetPort), ContainerPort.Transport(name: `protocol`.apiName) ?? .tcp)
+    ContainerPort(UInt16(clamping: targetPort), ContainerPort.Transport(name: `protocol`.apiName) ?? .tcp)
   }
 }
 
