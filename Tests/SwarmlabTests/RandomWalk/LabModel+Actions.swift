@@ -268,6 +268,8 @@ extension LabModel {
   /// Captures the swarm and restores it as a new lab, which has the swarm's objects and nodes, but none of their files.
   private mutating func openCapture() -> [String]? {
     guard state.hasQuorum, let manager = state.runningManagers.last else { return nil }
+    // A manager that was restored from a backup may know an outdated version of a node that is down.
+    guard state.backup == nil || state.runningNodes == state.nodes else { return nil }
     let nodeFacts = state.facts.filter { $0.key.hasPrefix("node ") || $0.key.hasPrefix("engine ") }
     let restored = State(
       managers: state.managers, workers: state.workers, facts: state.facts.swarmPart.merging(nodeFacts) { $1 })
