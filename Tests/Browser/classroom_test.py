@@ -117,7 +117,10 @@ class Class(desk_test.Desk):
         self.choose("Actions for " + MARKUP[:55], "Reset")
         self.click("Reset")
         expect(other.locator("#truth [data-place=worker1]")).not_to_contain_text("killed")
-        self.choose("More class actions", "Close joins")
+        self.click("More class actions")
+        for _ in range(2):  # The menu stays open while the roster is redrawn.
+            teacher.wait_for_event("response", lambda response: response.url.endswith("/roster"))
+        teacher.get_by_role("menuitem", name="Close joins", exact=True).click()
         self.shows("#summary", "closed to new students")
         self.click("Next lesson")
         self.click("Start for all")

@@ -22,10 +22,10 @@ export function el(tag, attributes, ...children) {
 }
 
 // Gives a parent these children, but keeps the elements that it has where it can, and with them focus and selection.
-// Elements are matched by `data-key`, those without one by their order.
+// Elements are matched by `data-key`, those without one by their order. An open menu stays.
 export function patch(parent, ...children) {
   const keyOf = node => `${node.nodeName} ${node.dataset?.key ?? ''}`;
-  const spare = groupBy(parent.childNodes, keyOf);
+  const spare = groupBy([...parent.childNodes].filter(node => node.id !== 'open-menu'), keyOf);
   const wanted = asNodes(children).map(fresh => {
     const old = spare.get(keyOf(fresh))?.shift();
     return old ? imitate(old, fresh) : fresh;

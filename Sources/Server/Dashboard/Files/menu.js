@@ -1,4 +1,4 @@
-// Drop-down menus. An open menu lives outside the view that has its button, so redrawing that view does not close it.
+// Drop-down menus. An open menu is not part of any view, and `patch` leaves it alone, so a redraw does not close it.
 import { el } from './dom.js';
 import { iconButton } from './icons.js';
 
