@@ -42,7 +42,8 @@ import Testing
 
       swarmlab experiment --from swarm.json -c shop.yml --fault 'drain worker1' --seeds 1 --rate 2 >report
       grep -o 'shop.yml updates the captured stack shop' report >&3
-      swarmlab up --from swarm.json --seed 2 --speed 20; use lab; rm swarm.json
+      swarmlab up --from swarm.json --seed 2 --speed 20 >notes; use lab; rm swarm.json
+      grep -o '^Restored from the capture of manager1' notes >&3
       [ "$real" = "$(tasks '{{.Name}} {{.Node}} {{.Image}}')" ]
       check new
       TOKEN=second-token check changed
@@ -59,8 +60,8 @@ import Testing
       """)
     #expect(
       result.out.split(separator: "\n") == [
-        "shop.yml updates the captured stack shop", "new: kept", "changed: replaced", "rewound: kept", "killed: kept",
-        "restarted: kept", "down",
+        "shop.yml updates the captured stack shop", "Restored from the capture of manager1", "new: kept",
+        "changed: replaced", "rewound: kept", "killed: kept", "restarted: kept", "down",
       ])
   }
 }

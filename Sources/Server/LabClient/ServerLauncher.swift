@@ -11,9 +11,11 @@ import SimBase
 /// Starts the process that serves a lab in the background.
 ///
 /// The child is this program with the hidden command `serve`, in its own session so that it outlives the terminal. Its
-/// output goes to the lab's log. It reports its startup over a pipe (descriptor 3) with the lines `progress TEXT` and
-/// `remark TEXT`, then `ready` or `failed TEXT`. It inherits the lab's lock (descriptor 4).
+/// output goes to the lab's log. It reports its startup over a pipe (descriptor 3) with the lines `progress TEXT`,
+/// `remark TEXT` and `output TEXT`, then `ready` or `failed TEXT`. It inherits the lab's lock (descriptor 4).
 public struct ServerLauncher {
+  /// Receives the lines that the starting server has for the user's standard output.
+  package var onOutput: (String) -> Void = { _ in }
   private let folder: LabFolder
   /// The command-line arguments of the server process.
   private let serverArguments: [String]
@@ -69,6 +71,7 @@ public struct ServerLauncher {
         if line == "ready" { return }
         if line.hasPrefix("progress ") { onProgress(String(line.dropFirst(9))) }
         if line.hasPrefix("remark ") { onNotice(String(line.dropFirst(7))) }
+        if line.hasPrefix("output ") { onOutput(String(line.dropFirst(7))) }
         if line.hasPrefix("failed ") { throw .serverEnded(lab: folder.name, lastOutput: String(line.dropFirst(7))) }
       }
     }

@@ -4,11 +4,10 @@ import LabStore
 import NIOCore
 import NIOPosix
 import OSSupport
-import EngineTypes
-import Simulation
 import PortProxy
 import RealContainers
 import SimBase
+import Simulation
 import SwarmNode
 
 #if canImport(Darwin)
@@ -24,6 +23,8 @@ public struct LabServerMain: Sendable {
 
   /// Answers the requests of an experiment with real containers.
   package var sampler: LabSampler?
+  /// Opens the lab. A later layer replaces this to restore a captured swarm.
+  package var openLab: @Sendable (LabOpener) throws -> LabOpener.OpenedLab = { try $0.open() }
   private let folder: LabFolder
   private let checkExercise: ExerciseChecker
   private let report: @Sendable (String) -> Void
@@ -61,7 +62,7 @@ public struct LabServerMain: Sendable {
     let loop = group.next()
     let (server, isWaking, orphans) = try loop.submit {
       CrashReporter.install(for: folder)
-      let lab = try LabOpener(folder, plan, progress: report, remark: remark).open()
+      let lab = try openLab(LabOpener(folder, plan, progress: report, remark: remark))
       return (NIOLoopBound(makeServer(of: lab, plan: plan, on: loop), eventLoop: loop), lab.isBooting, lab.orphans)
     }.wait()
     let listeners = ListeningSocketBinder(loop: loop, server: server, allowsOtherUsers: allowingOtherUsers)

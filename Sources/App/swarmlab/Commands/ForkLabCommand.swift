@@ -28,7 +28,7 @@ struct ForkLabCommand: ParsableCommand {
     // Nodes hold certificates that are derived from this secret, so with another one the history would not replay.
     saved.plan.tlsSecret = try original.readConfiguration().tlsSecret
     let up = try LabUpCommand.parse(["--name", new])
-    try up.startLabServer(saved: saved, original: original) { _, _, _ in
+    try up.startLabServer(from: LabSource(saved, original: original)) { _, _, _ in
       let program = CommandLineIO.program
       CommandLineIO.printWithReadableVirtualTimes("Lab \(new) is up: a fork of \(lab.name) at \(instant) s.\n")
       CommandLineIO.printLine("Reach it with --name \(new); `\(program) diff \(lab.name) \(new)` compares the two.")

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Capture
 import ClusterControl
 import Engine
 import EngineTypes
@@ -117,20 +118,16 @@ struct LabUpCommand: ParsableCommand {
       if seed != nil || speed != nil {
         throw ValidationError("--from takes the whole lab from its file; leave out the options that describe one.")
       }
-      return try startLabServer(saved: SavedLab(at: from), then: printLabSummary)
+      return try startLabServer(from: LabSource(SavedLab(at: from)), then: printLabSummary)
     }
-    let captured = try CapturedLab(swarm, seed: seed ?? Self.randomSeed(), speed: speed ?? 1)
-    try startLabServer(run: captured.run) { folder, plan, isNew in
-      captured.printNotes()
-      printLabSummary(folder, plan, isNew: isNew)
-    }
+    if swarm.tasks.count >= 500 { DebugBuildWarning.printOptimisedBuildHint() }
+    let source = try CapturedLab(swarm).makeSource(seed: seed ?? Self.randomSeed(), speed: speed ?? 1)
+    try startLabServer(from: source, then: printLabSummary)
   }
 
-  /// Starts the lab's server, and calls `ready` once the server responds. If `saved` or `run` is given, the lab is
-  /// created from that.
+  /// Starts the lab's server, and calls `ready` once the server responds. With a source, the lab is created from that.
   func startLabServer(
-    saved: SavedLab? = nil, original: LabFolder? = nil, run: SimulatedRun? = nil,
-    then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void
+    from source: LabSource? = nil, then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void
   ) throws {
     // In the foreground, the server handles Ctrl+C itself.
     if !foreground { InterruptHandler.installOneShotSignalHandler() }
@@ -151,7 +148,7 @@ struct LabUpCommand: ParsableCommand {
       }
       ready(folder, plan, isNew)
     }
-    let copied = saved?.plan ?? run?.configuration
+    let copied = source?.configuration
     let (hold, plan, isNew) = try lockOrCreateLab(folder, for: lessonFile, copying: copied)
     defer { withExtendedLifetime(hold) {} }
     if isNew && seed == nil && lessonFile == nil && copied == nil { CommandLineIO.writeError("seed \(plan.seed)") }
@@ -161,19 +158,21 @@ struct LabUpCommand: ParsableCommand {
         throw LabError.refused("\(error).")
       }
       try lessonFile?.save(in: folder)
-      try saved?.unpack(into: folder, original: original)
-      try run?.write(into: folder, as: plan)
+      try source?.write(folder, plan)
       if foreground {
-        let process = LabServerMain(
+        var process = LabServerMain(
           try folder.enterAsWorkingDirectory(), checkExercise: IsolatedExerciseCheck.run,
           report: { CommandLineIO.writeError($0) },
           remark: { CommandLineIO.writeError($0) }
         )
+        process.openLab = { opener in try CapturedLab.open(with: opener) { CommandLineIO.printLine($0) } }
         try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: true) {
           finishStarting(plan, isNew: isNew)
         }
       } else {
-        try ServerLauncher(folder, allowingOtherUsers: allowOtherUsers).launch(
+        var launcher = ServerLauncher(folder, allowingOtherUsers: allowOtherUsers)
+        launcher.onOutput = { CommandLineIO.printLine($0) }
+        try launcher.launch(
           holding: hold, onProgress: { CommandLineIO.showProgress($0) }, onNotice: { CommandLineIO.writeError($0) })
         CommandLineIO.showProgress("")
         if isNew, let file {

@@ -39,6 +39,9 @@ struct ServeLabCommand: ParsableCommand {
           ServeLabCommand.sendStartupStatusToParent("remark \($0)")
         })
       process.sampler = LabSample.sampler
+      process.openLab = { opener in
+        try CapturedLab.open(with: opener) { ServeLabCommand.sendStartupStatusToParent("output \($0)") }
+      }
       try process.run(holding: hold, allowingOtherUsers: allowOtherUsers, isForeground: false, ready: ready)
     }
   }

@@ -3,6 +3,7 @@ import ClusterControl
 import EngineTypes
 import Experiment
 import InProcessBackend
+import LabStore
 import OSSupport
 import SimBase
 import SimKernel
@@ -15,13 +16,12 @@ import World
   import Glibc
 #endif
 
-/// A captured swarm that has been restored in this process, as an experiment does, for `swarmlab up --from`.
+/// Makes a lab of a captured swarm, for `swarmlab up --from`.
+///
+/// `up` puts the capture into the new lab's folder. The lab's server restores it, so the work is done only once.
 struct CapturedLab {
-  let run: SimulatedRun
   private let swarm: CapturedSwarm
-  /// A line for each difference from the real swarm.
-  private let differences: [String]
-  private let unlockKey: String
+  private let plan: ExperimentPlan
 
   /// Reads a captured swarm. Returns nil if the file does not begin like JSON, in any encoding.
   static func readSwarm(at path: String) throws(LabError) -> CapturedSwarm? {
@@ -33,33 +33,58 @@ struct CapturedLab {
     return isJSON ? try CapturedSwarm(contentsOf: path) : nil
   }
 
-  init(_ swarm: CapturedSwarm, seed: UInt64, speed: Double) throws {
+  init(_ swarm: CapturedSwarm) throws(LabError) {
     self.swarm = swarm
-    if swarm.tasks.count >= 500 { DebugBuildWarning.printOptimisedBuildHint() }
     var spec = ExperimentSpec()
     spec.captured = swarm
-    do {
-      let plan = try ExperimentPlan(spec, ExperimentInputReader(RecordedExperimentInput()))
-      let backend = try InProcessBackend(plan, seed: seed, recorder: TraceRecorder(keepsLines: false))
-      differences = try plan.restoreCapturedSwarm(on: backend)
-      let answer = backend.simulation.sendAndWait(toNode: 0, request: EngineRequest("GET", "/swarm/unlockkey"))
-      unlockKey = (try? JSON.parse(answer?.body ?? []))?["UnlockKey"].string ?? ""
-      run = SimulatedRun(plan: plan, simulation: backend.simulation, speed: speed)
-    } catch {
-      let reason = (error as? ExperimentError)?.reason ?? (error as? SwarmSetupError)?.reason ?? "\(error)"
-      throw LabError.refused("the captured swarm cannot be restored: \(reason.printable)")
+    do { plan = try ExperimentPlan(spec, ExperimentInputReader(RecordedExperimentInput())) } catch {
+      throw Self.cannotRestore(error.reason)
     }
   }
 
-  /// Says where the lab comes from, and how it differs.
-  func printNotes() {
-    CommandLineIO.printLine("Restored from the capture of \(swarm.managerName) at \(swarm.capturedAt).".printable)
-    CommandLineIO.printLine("Programs are models or stand-ins, volumes are empty, and IDs are new.")
-    for line in differences { CommandLineIO.printLine("  - " + line) }
-    if !unlockKey.isEmpty {
-      CommandLineIO.printLine("The swarm is autolocked. Keep this lab's own key, for `docker swarm unlock` after")
-      CommandLineIO.printLine("a manager or the lab has restarted: \(unlockKey)")
+  func makeSource(seed: UInt64, speed: Double) -> LabSource {
+    LabSource(plan, seed: seed, speed: speed) { folder, _ in
+      try Files.write(Array(swarm.document.text.utf8), to: folder.capturePath, flushesToDisk: false)
     }
-    CommandLineIO.printLine("")
+  }
+
+  /// Opens any lab. If its folder holds a capture, restores that and prints how the lab differs from it.
+  static func open(with opener: LabOpener, printLine: (String) -> Void) throws -> LabOpener.OpenedLab {
+    let path = opener.folder.capturePath
+    guard Files.exists(path), !Files.exists(opener.folder.formedPath) else { return try opener.open() }
+    let captured = try CapturedLab(CapturedSwarm(contentsOf: path))
+    try Files.removeFile(path)
+    var notes: [String] = []
+    let lab = try opener.open { simulation in notes = try captured.restore(in: &simulation) }
+    for line in notes.flatMap({ $0.printable.split(separator: "\n") }) { printLine(String(line)) }
+    printLine("")
+    return lab
+  }
+
+  /// Turns new machines into the captured swarm, and returns the notes for the user.
+  private func restore(in simulation: inout Simulation) throws(LabError) -> [String] {
+    do { try simulation.setUpSwarm(managers: plan.cluster.managers, initSettings: plan.initSettings) } catch {
+      throw Self.cannotRestore(error.reason)
+    }
+    let backend = InProcessBackend(continuing: simulation)
+    let differences: [String]
+    do { differences = try plan.restoreCapturedSwarm(on: backend) } catch { throw Self.cannotRestore(error.reason) }
+    simulation = backend.simulation
+
+    var notes: [String] = [
+      "Restored from the capture of \(swarm.managerName) at \(swarm.capturedAt).",
+      "Programs are models or stand-ins, volumes are empty, and IDs are new.",
+    ]
+    notes += differences.map { "  - " + $0 }
+    let answer = simulation.sendAndWait(toNode: 0, request: EngineRequest("GET", "/swarm/unlockkey"))
+    if let unlockKey = (try? JSON.parse(answer?.body ?? []))?["UnlockKey"].string, !unlockKey.isEmpty {
+      notes.append("The swarm is autolocked. Keep this lab's own key, for `docker swarm unlock` after")
+      notes.append("a manager or the lab has restarted: \(unlockKey)")
+    }
+    return notes
+  }
+
+  private static func cannotRestore(_ reason: String) -> LabError {
+    .refused("the captured swarm cannot be restored: \(reason.printable)")
   }
 }

@@ -3,6 +3,7 @@ import ClusterControl
 import Experiment
 import InProcessBackend
 import LabFiles
+import LabStore
 import OSSupport
 import SimBase
 import Simulation
@@ -26,9 +27,11 @@ struct ExperimentRunLabCreator {
     guard let paused else {
       throw ExperimentError.badInput("--open: '\(title)' has no fault, drain or update to pause before.")
     }
-    try LabUpCommand.parse(["--name=" + lab.name]).startLabServer(run: SimulatedRun(plan: plan, simulation: paused)) {
-      _, _, _ in
+    let source = LabSource(plan, seed: seed) { folder, configuration in
+      try LabOpener(folder, configuration, progress: { _ in }, remark: { CommandLineIO.writeError($0) })
+        .importHistory(of: paused)
     }
+    try LabUpCommand.parse(["--name=" + lab.name]).startLabServer(from: source) { _, _, _ in }
     let program = CommandLineIO.program
     CommandLineIO.printLine(
       "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"

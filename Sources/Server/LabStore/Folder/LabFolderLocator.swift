@@ -159,6 +159,8 @@ public struct LabFolder: Sendable {
   /// The path of a marker file that identifies a copied lab. It is written when copying begins, and removed when the
   /// new lab first starts.
   package var copiedPath: String { path + "/copied" }
+  /// The captured swarm that a new lab's server is to restore. The server removes the file when it has read it.
+  package var capturePath: String { path + "/capture" }
   /// The path of a temporary folder that older versions of swarmlab used for `save`. An interrupted save may have left
   /// this folder behind.
   private var draftPath: String { path + "/draft" }
@@ -197,7 +199,7 @@ public struct LabFolder: Sendable {
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath,
-      lessonPath, lessonLockPath, studentCommandsPath, studentCookiesPath,
+      lessonPath, lessonLockPath, studentCommandsPath, studentCookiesPath, capturePath,
       progressPath, mountsPath, socketsPointerPath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
     ]
   }

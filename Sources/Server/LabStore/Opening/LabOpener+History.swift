@@ -1,15 +1,33 @@
+import EngineAPI
 import EngineTypes
 import OSSupport
 import SimBase
 import SimKernel
 import Simulation
+import SwarmNode
 import World
 
 extension LabOpener {
   /// Writes an in-process simulation and its recorded inputs to a newly created lab folder. The new lab's server
-  /// replays those inputs, and continues where the simulation is.
-  package func importHistory(of simulation: Simulation, isPaused: Bool) throws(LabError) {
+  /// replays those inputs, and pauses where the simulation is.
+  package func importHistory(of simulation: Simulation) throws(LabError) {
     let lab = try open()
+    lab.store.serverState.isPaused = true
+    try store(simulation, in: lab)
+  }
+
+  /// Opens a newly created lab folder, and lets `setUp` drive its simulation. Those inputs begin the lab's journal.
+  package func open(settingUpWith setUp: (inout Simulation) throws -> Void) throws -> OpenedLab {
+    var lab = try open()
+    var simulation = lab.world.simulation
+    simulation.recorder = TraceRecorder(keepsLines: false)
+    try setUp(&simulation)
+    try store(simulation, in: lab)
+    lab.lastRequest = simulation.recorder?.inputs.compactMap { $0.input.openedRequest?.number }.max() ?? 0
+    return lab
+  }
+
+  private func store(_ simulation: Simulation, in lab: OpenedLab) throws(LabError) {
     for entry in simulation.recorder?.inputs ?? [] {
       guard let input = JournalInput(entry.input, in: simulation.world) else {
         throw .refused("this run has a step before its fault that a lab cannot repeat.")
@@ -20,9 +38,9 @@ extension LabOpener {
       throw .refused("the set-up is larger than a lab's history may be, \(InputLimits.historyBytes >> 20) MiB.")
     }
     lab.world.simulation = simulation
+    lab.world.simulation.recorder = nil
     lab.world.simulation.run(until: simulation.now)
     try lab.store.flushJournal()
-    lab.store.serverState.isPaused = isPaused
     lab.store.resetReplayCPUTimeEstimate()
     try lab.store.persist(syncToDisk: true)
     try folder.markCopyAsComplete()
