@@ -72,7 +72,7 @@ extension World {
   mutating func exposeDockerDataRoot(forCopyRequest call: EngineAPICall) {
     guard case .container(let call) = call else { return }
     switch call {
-    case .statPath(let name, _), .getArchive(let name, _), .putArchive(let name, _, _), .export(let name):
+    case .statPath(let name, _), .getArchive(let name, _), .putArchive(let name, _, _, _), .export(let name):
       if let container = try? self[laptop].engine.container(.typed(name)) { exposeDockerDataRoot(in: container.id) }
     default: break
     }

@@ -51,6 +51,14 @@ extension Engine {
     }
   }
 
+  /// Returns the user that a container's configuration names, or nil if it names none.
+  public mutating func configuredUser(of key: ContainerReference, at now: Instant) throws(EngineError) -> UserIdentity?
+  {
+    let number = try findContainerNumber(key)
+    let name = disk.containers[existing: number].config.value.user
+    return name.isEmpty ? nil : try resolveUser(name, of: number, at: now)
+  }
+
   /// Resolves the user that a process runs as: the requested user, or else the container's user. If the image is
   /// unknown to the simulator, any user name is accepted.
   mutating func resolveUser(

@@ -155,7 +155,7 @@ public enum ContainerAPICall: Sendable {
   /// Returns a path in a container as a tar archive.
   case getArchive(String, path: String)
   /// Extracts a tar archive at a path in a container.
-  case putArchive(String, path: String, archive: [UInt8])
+  case putArchive(String, path: String, archive: [UInt8], ownedByContainerUser: Bool)
   /// Returns a container's whole file system as a tar archive.
   case export(String)
   /// Removes stopped containers.

@@ -122,7 +122,10 @@ extension EngineRouter {
       .container(.getArchive(input.name, path: try input.requiredPathParameter()))
     },
     EngineAPIRoute("PUT", "/containers/{*}/archive") { input throws(RequestDecodingError) in
-      .container(.putArchive(input.name, path: try input.requiredPathParameter(), archive: input.request.body))
+      .container(
+        .putArchive(
+          input.name, path: try input.requiredPathParameter(), archive: input.request.body,
+          ownedByContainerUser: input.query.boolValue("copyUIDGID")))
     },
   ]
 

@@ -47,8 +47,11 @@ extension SimulatedAPIResponse {
   }
 
   /// Unpacks an archive into a directory of a container.
+  ///
+  /// Files keep the archive's owners, unless `ownedByContainerUser` is set and the container names a user.
   static func extractArchive(
-    _ bytes: [UInt8], intoContainer name: String, path: String, on node: inout SwarmNode, at now: Instant
+    _ bytes: [UInt8], intoContainer name: String, path: String, ownedByContainerUser: Bool, on node: inout SwarmNode,
+    at now: Instant
   ) throws(APIError) -> SimulatedAPIResponse {
     let files = try fileTree(ofContainer: name, on: &node, at: now)
     let resolved = try resolveArchivePath(path, in: files, containerName: name)
@@ -61,8 +64,11 @@ extension SimulatedAPIResponse {
       throw APIError(.system, (error == .truncated ? "" : "Error processing tar file(exit status 1): ") + error.message)
     }
     let root = files.realPath(resolved.path) ?? resolved.path
+    let owner = try node.mutateEngineThrowingAPIError(at: now) { engine, _ throws(EngineError) in
+      ownedByContainerUser ? try engine.configuredUser(of: .typed(name), at: now) : nil
+    }
     let refusal = node.mutateEngineAndDeliverEvents(at: now) { engine, _ in
-      unpackArchiveReturningError(archive, toPath: root, inContainer: name, engine: &engine, at: now)
+      unpackArchiveReturningError(archive, toPath: root, owner: owner, inContainer: name, engine: &engine, at: now)
     }
     if let refusal { throw refusal }
     try emitEvent("extract-to-dir", forContainer: name, on: &node, at: now)
@@ -92,11 +98,18 @@ extension SimulatedAPIResponse {
   }
 
   private static func unpackArchiveReturningError(
-    _ archive: TarArchive, toPath root: String, inContainer name: String, engine: inout Engine, at now: Instant
+    _ archive: TarArchive, toPath root: String, owner: UserIdentity?, inContainer name: String, engine: inout Engine,
+    at now: Instant
   ) -> APIError? {
     do {
       try engine.modifyContainerFiles(of: .typed(name), at: now) { files throws(FileError) in
-        for item in archive.items { try files.extract(item, under: root, keepingOwner: true, at: now) }
+        for var item in archive.items {
+          if let owner {
+            item.user = UInt32(clamping: owner.userID)
+            item.group = UInt32(clamping: owner.groupID)
+          }
+          try files.extract(item, under: root, keepingOwner: true, at: now)
+        }
       }
       return nil
     } catch let error as FileError {

@@ -76,8 +76,10 @@ extension ContainerAPICall {
       return .answer(try .pathStatResponse(container: name, path: path, on: &node, at: now))
     case .getArchive(let name, let path):
       return .answer(try .pathArchiveResponse(container: name, path: path, on: &node, at: now))
-    case .putArchive(let name, let path, let archive):
-      return .answer(try .extractArchive(archive, intoContainer: name, path: path, on: &node, at: now))
+    case .putArchive(let name, let path, let archive, let ownedByContainerUser):
+      return .answer(
+        try .extractArchive(
+          archive, intoContainer: name, path: path, ownedByContainerUser: ownedByContainerUser, on: &node, at: now))
     case .export(let name): return .answer(try .exportContainer(name, on: &node, at: now))
     case .prune(let filters): return .answer(try .pruneContainers(filters, on: &node, at: now))
     }
