@@ -99,16 +99,7 @@ extension Engine {
       }
       return BuiltinCommandResult(code: 1, error: "ping: permission denied (are you root?)\n")
     case "apk", "apt", "apt-get":
-      if arguments.contains(where: ["del", "purge", "remove"].contains) {
-        return BuiltinCommandResult(error: "swarmlab: removing packages is not modelled; they stay\n")
-      }
-      var files = checkOutFiles(of: containerNumber, at: now)
-      defer { checkInFiles(files, of: containerNumber, at: now) }
-      do throws(FileError) {
-        return BuiltinCommandResult(output: try SimulatedPackageManager.run(arguments, on: &files, at: now))
-      } catch {
-        return BuiltinCommandResult(code: 1, error: "\(name): \(SimulatedPackageManager.listPath): \(error.message)\n")
-      }
+      return runPackageManager(named: name, arguments: arguments.dropFirst(), of: containerNumber, at: now)
     case "ip", "ifconfig", "route", "arp":
       if let refusal = networkChangeError(arguments, of: containerNumber) {
         return BuiltinCommandResult(code: 1, error: refusal)
@@ -128,6 +119,25 @@ extension Engine {
       return isHealthCheck && mayLackProcess ? nil : result
     } catch {
       return isHealthCheck ? nil : BuiltinCommandResult(code: 1, error: tool.refusal(error))
+    }
+  }
+
+  private mutating func runPackageManager(
+    named name: String, arguments: ArraySlice<String>, of containerNumber: ContainerNumber, at now: Instant
+  ) -> BuiltinCommandResult {
+    let tool: PackageCommand.Tool = name == "apk" ? .apk : .apt
+    let command: PackageCommand
+    do { command = try PackageCommand(tool, arguments: arguments) } catch {
+      let reason: String = if case .unknown = error { tool.syntax.explain(error) } else { error.text }
+      return BuiltinCommandResult(code: 1, error: "\(name): \(reason)\n")
+    }
+    var files = checkOutFiles(of: containerNumber, at: now)
+    defer { checkInFiles(files, of: containerNumber, at: now) }
+    do {
+      let output = try SimulatedPackageManager.run(command, on: &files, at: now)
+      return BuiltinCommandResult(output: output, error: command.warnings.map { "swarmlab: \($0)\n" }.joined())
+    } catch {
+      return BuiltinCommandResult(code: 1, error: "\(name): \(SimulatedPackageManager.listPath): \(error.message)\n")
     }
   }
 

@@ -66,7 +66,8 @@ extension Engine {
     }
     var text = Persona.skippedStepMessage(tool: name) + "\n"
     var files = checkOutFiles(of: containerNumber, at: now)
-    do { _ = try SimulatedPackageManager.run(command.arguments, on: &files, at: now) } catch {
+    let packages = SimulatedPackageManager.parsePackageNames(in: command.arguments)
+    do { try SimulatedPackageManager.install(packages, on: &files, at: now) } catch {
       text += "swarmlab: its packages cannot be recorded: \(error.message)\n"
     }
     checkInFiles(files, of: containerNumber, at: now)

@@ -17,31 +17,42 @@ public enum SimulatedPackageManager {
     installedPackages(in: files).contains { toolsProvided(byPackage: $0).contains(LocallyBuiltImage.baseName(tool)) }
   }
 
-  /// Returns the packages that an install command names.
-  static func parsePackageNames(in commandLine: [String]) -> [String] {
+  /// Returns the packages that an install command of any package manager names, for a step that is not run.
+  package static func parsePackageNames(in commandLine: [String]) -> [String] {
     commandLine.drop { !["install", "add", "i"].contains($0) }.dropFirst().filter { !$0.hasPrefix("-") }
       .map { String($0.prefix { $0 != "=" }) }
   }
 
   /// Runs a package manager command and returns its output.
-  public static func run(_ commandLine: [String], on files: inout FileTree, at now: Instant) throws(FileError) -> String
+  package static func run(_ command: PackageCommand, on files: inout FileTree, at now: Instant) throws(FileError)
+    -> String
   {
     let before = installedPackages(in: files)
-    let isAlpines = commandLine.first.map(LocallyBuiltImage.baseName) == "apk"
-    let new = parsePackageNames(in: commandLine).filter { !before.contains($0) }
-    var text = isAlpines ? "" : "Reading package lists...\n"
-    for (index, name) in new.enumerated() {
+    let new = command.packages.filter { !before.contains($0) }
+    if !command.isDryRun { try install(new, on: &files, at: now) }
+    if command.isQuiet { return "" }
+    switch command.tool {
+    case .apk:
+      let lines = new.enumerated().map { "(\($0.offset + 1)/\(new.count)) Installing \($0.element)\n" }
+      return lines.joined() + "OK: \(before.count + new.count) packages added\n"
+    case .apt:
+      let lines = new.map { command.isDryRun ? "Inst \($0)\n" : "Setting up \($0) ...\n" }
+      return "Reading package lists...\n" + lines.joined()
+    }
+  }
+
+  /// Records packages as installed, which makes their tools available.
+  package static func install(_ packages: [String], on files: inout FileTree, at now: Instant) throws(FileError) {
+    let before = installedPackages(in: files)
+    let knownTools = Persona.StandardToolSet.hosted + Persona.StandardToolSet.optionalApplets
+    for name in packages where !before.contains(name) {
       for folder in ["/usr/bin", "/var/lib"] { try files.makeDirectory(folder, createsParents: true, at: now) }
       try files.append(listPath, contents: Array((name + "\n").utf8), at: now)
       // Create an empty file for each tool, so that shells that are already running find it.
-      let knownTools = Persona.StandardToolSet.hosted + Persona.StandardToolSet.optionalApplets
       for tool in toolsProvided(byPackage: name) where knownTools.contains(tool) {
         try files.write("/usr/bin/" + tool, contents: [], mode: 0o755, at: now)
       }
-      text += isAlpines ? "(\(index + 1)/\(new.count)) Installing \(name)\n" : "Setting up \(name) ...\n"
     }
-    if isAlpines { text += "OK: \(before.count + new.count) packages added\n" }
-    return commandLine.contains { ["-q", "-qq", "--quiet"].contains($0) } ? "" : text
   }
 
   /// Returns the tools that a package provides.

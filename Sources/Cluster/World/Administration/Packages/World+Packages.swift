@@ -10,13 +10,6 @@ import Workloads
 ///
 /// Source: docker/docs `content/manuals/engine/install/debian.md`.
 extension World {
-  private static let aptSyntax: ToolSyntax = ToolSyntax(
-    """
-    y|yes|assume-yes q|quiet s|simulate|dry-run|just-print|no-act only-upgrade no-upgrade reinstall allow-downgrades
-    allow-change-held-packages force-yes no-install-recommends no-install-suggests f|fix-broken m|fix-missing purge
-    with-new-pkgs o|option=
-    """, notModelled: "d download-only t target-release assume-no ignore-hold")
-
   /// Returns the version that a node's engine runs, or will run when it starts.
   public func dockerVersion(of host: HostID) -> EngineVersion {
     if self[host].isUp { return self[host].engine.dockerVersion }
@@ -42,12 +35,8 @@ extension World {
   private mutating func runAptGet(_ command: inout NodeAdminCommand, in database: NodePackageDatabase)
     throws(NodeAdminCommandError) -> NodeAdminCommandResult
   {
-    let options: ParsedToolArguments = try command.parse(Self.aptSyntax)
-    // A lab has no conflicting configuration files, locks or downloads, so these settings have nothing to change.
-    let idleSettings: [String] = ["dpkg::options::=--force-conf", "dpkg::lock::", "dpkg::use-pty", "acquire::"]
-    if let setting = options.allValues(of: "o").first(where: {
-      !idleSettings.contains(where: $0.lowercased().hasPrefix)
-    }) {
+    let options: ParsedToolArguments = try command.parse(PackageCommand.Tool.apt.syntax)
+    if let setting = PackageCommand.unmodelledAptSetting(in: options) {
       throw command.unsupportedError("the setting \(setting)", use: "leave it out")
     }
     let verb: String = options.operands.first ?? ""
@@ -86,7 +75,7 @@ extension World {
     if transaction.changes.isEmpty, transaction.newPackages.isEmpty { return NodeAdminCommandResult() }
     let now: Instant = now
     try changePackageFiles(of: command.host) { (files: inout FileTree) throws(FileError) in
-      _ = try SimulatedPackageManager.run(["apt-get", "install"] + transaction.newPackages, on: &files, at: now)
+      try SimulatedPackageManager.install(transaction.newPackages, on: &files, at: now)
       for change in transaction.changes {
         try files.writeLines([change.version], to: change.package.versionPath, at: now)
       }

@@ -1,0 +1,73 @@
+import SimBase
+
+/// A command line of `apk`, `apt` or `apt-get` in a container.
+package struct PackageCommand {
+  package enum Tool: Sendable {
+    case apk, apt
+
+    package var syntax: ToolSyntax { self == .apk ? PackageCommand.apkSyntax : PackageCommand.aptSyntax }
+  }
+
+  let tool: Tool
+  /// The names of the packages to install.
+  private(set) var packages: [String] = []
+  let isQuiet: Bool
+  let isDryRun: Bool
+  /// The parts of the command that the lab skips, so that a start script can go on.
+  package private(set) var warnings: [String] = []
+
+  private static let apkSyntax: ToolSyntax = ToolSyntax(
+    """
+    q|quiet v|verbose s|simulate no-cache U|update-cache|update u|upgrade l|latest a|available t|virtual= X|repository=
+    f|force force-overwrite force-refresh allow-untrusted no-check-certificate no-progress no-interactive no-scripts
+    no-network purge r|rdepends
+    """, notModelled: "p root initdb arch i interactive")
+
+  private static let aptSyntax: ToolSyntax = ToolSyntax(
+    """
+    y|yes|assume-yes q|quiet s|simulate|dry-run|just-print|no-act only-upgrade no-upgrade reinstall allow-downgrades
+    allow-change-held-packages allow-unauthenticated allow-releaseinfo-change force-yes no-install-recommends
+    no-install-suggests f|fix-broken m|fix-missing purge auto-remove with-new-pkgs o|option=
+    """, notModelled: "d download-only t target-release assume-no ignore-hold")
+
+  /// Parses the arguments that follow the tool's name.
+  package init(_ tool: Tool, arguments: some Sequence<String>) throws(ToolArgumentError) {
+    let options: ParsedToolArguments = try tool.syntax.parse(arguments)
+    if let setting = Self.unmodelledAptSetting(in: options) { throw .notModelled("the setting \(setting)") }
+    self.tool = tool
+    isQuiet = options.hasOption("q")
+    isDryRun = options.hasOption("s")
+    let verb: String = options.operands.first ?? ""
+    let names: ArraySlice<String> = options.operands.dropFirst()
+    switch (tool, verb) {
+    case (.apk, "add"), (.apt, "install"), (.apt, "reinstall"):
+      if options.hasOption("no-network") { throw .notModelled("installing with --no-network") }
+      for name in names where !options.hasOption("only-upgrade") { try addPackage(name) }
+    case (.apk, "del"), (.apt, "remove"), (.apt, "purge"), (.apt, "autoremove"):
+      if !names.isEmpty { warnings.append("removing packages is not modelled; they stay") }
+    case (_, "update"), (.apt, "clean"), (.apt, "autoclean"):
+      if let name = names.first { throw .extraOperand(name) }
+    case (_, "upgrade"), (.apt, "dist-upgrade"), (.apt, "full-upgrade"): break  // Every package is the newest.
+    case (.apk, "cache") where names == ["clean"]: break
+    default:
+      throw .notModelled("a command other than \(tool == .apk ? "add" : "install"), update and upgrade")
+    }
+  }
+
+  /// Returns the first setting of apt's `-o` that would make a difference.
+  package static func unmodelledAptSetting(in options: ParsedToolArguments) -> String? {
+    // A lab has no conflicting configuration files, locks, downloads or dependencies between packages.
+    let withoutEffect: [String] = [
+      "dpkg::options::=--force-conf", "dpkg::lock::", "dpkg::use-pty", "acquire::", "apt::install-",
+      "apt::autoremove::",
+    ]
+    return options.allValues(of: "o").first { !withoutEffect.contains(where: $0.lowercased().hasPrefix) }
+  }
+
+  private mutating func addPackage(_ text: String) throws(ToolArgumentError) {
+    let name: String = String(text.prefix { !"=<>~@/".contains($0) })
+    if name.isEmpty || text.hasSuffix(".deb") || text.hasSuffix(".apk") { throw .notModelled("installing '\(text)'") }
+    if name != text { warnings.append("\(text): the lab has only one version of each package, and installs that") }
+    if !packages.contains(name) { packages.append(name) }
+  }
+}
