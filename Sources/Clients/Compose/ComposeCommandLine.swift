@@ -78,6 +78,7 @@ public enum ComposeCommandLine {
     if flags.boolValue("dry-run") || globals.boolValue("dry-run") {
       throw CLIError("the built-in docker compose has no dry run")
     }
+    if globals.boolValue("verbose") { session.printError("swarmlab: --verbose is not modelled, and has no effect") }
     if arguments.count < command.minimumArgumentCount {
       throw CLIError("requires at least \(command.minimumArgumentCount) arg(s), only received \(arguments.count)")
     }

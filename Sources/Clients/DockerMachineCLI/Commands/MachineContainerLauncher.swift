@@ -9,6 +9,7 @@ struct MachineContainerLauncher {
   let name: String
   let driver: MachineDriver
   let flags: ParsedMachineFlags
+  let hardware: MachineHardware
   let inventory: DockerMachineManager
 
   /// Creates and starts the machine. Returns a notice for the user if it did not get the requested address.
@@ -54,7 +55,7 @@ struct MachineContainerLauncher {
     let given = JSON.object(kept.map { JSON.Field($0.key, jsonArray($0.value)) })
     return [
       "Image": .string("\(Self.image.name):\(Self.image.tag)"), "Hostname": .string(name),
-      "Cmd": jsonArray(engineFlags),
+      "Cmd": jsonArray(engineFlags + hardware.engineFlags),
       "Env": jsonArray(flags.allValues("engine-env")),
       "Labels": .object([
         .init(DockerMachine.ContainerLabelKey.driver, .string(driver.name)),

@@ -101,6 +101,8 @@ enum MachineCreateCommand {
   {
     let session = invocation.session
     let inventory = invocation.inventory
+    let hardware = try MachineHardware(invocation.flags)
+    for flag in hardware.unmodelledFlags { session.printError("swarmlab: \(flag) is not modelled, and has no effect") }
     func formatDriverMessages(_ texts: [String]) -> [String] {
       driver.fillPlaceholders(in: texts, machineName: name, flags: invocation.flags, store: session.store)
     }
@@ -111,7 +113,8 @@ enum MachineCreateCommand {
       session.log([text], ofMachine: name)
     }
     session.log(formatDriverMessages(driver.createMessages), ofMachine: name)
-    let maker = MachineContainerLauncher(name: name, driver: driver, flags: invocation.flags, inventory: inventory)
+    let maker = MachineContainerLauncher(
+      name: name, driver: driver, flags: invocation.flags, hardware: hardware, inventory: inventory)
     do throws(CLIError) {
       if let notice = try maker.launchReturningAddressWarning() { session.log([notice], ofMachine: name) }
     } catch {
