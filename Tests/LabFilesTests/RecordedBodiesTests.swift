@@ -51,7 +51,9 @@ struct RecordedBodiesTests {
       guard case .string = recorded["answer"] else {
         let comparison = BodyComparison(recorded["answer"], (try? JSON.parse(answer.body)) ?? .null)
         #expect(comparison.shape == [], "\(path)")
-        if !Self.ownValues.contains(path) { #expect(comparison.value == [], "\(path)") }
+        // The recorded engines were Debian's build, which lacks this log driver.
+        let differences = comparison.value.filter { !$0.hasSuffix(".Plugins: extra gcplogs") }
+        if !Self.ownValues.contains(path) { #expect(differences == [], "\(path)") }
         continue
       }
     }

@@ -12,6 +12,8 @@ public final class EngineRelease: Sendable {
   public let buildTime: String
   public let goVersion: String
   public let containerdVersion: String
+  /// This and `runcCommit` hold the release's tag where its commit is not known.
+  public let containerdCommit: String
   public let runcVersion: String
   public let runcCommit: String
   public let cliCommit: String
@@ -56,6 +58,7 @@ public final class EngineRelease: Sendable {
     buildTime = row(v28: "2025-11-05T14:19:32.000000000+00:00", v29: "2026-08-05T18:24:27.000000000+00:00")
     goVersion = row(v28: "go1.24.9", v29: "go1.26.5")
     containerdVersion = row(v28: "1.7.28", v29: "2.3.3")
+    containerdCommit = row(v28: "b98a3aace656320842a23f4a392a33f46af97866", v29: "v2.3.3")
     runcVersion = row(v28: "1.3.0", v29: "1.4.3")
     runcCommit = row(v28: "v1.3.0-0-g4ca628d", v29: "v1.4.3")
     cliCommit = row(v28: "ecc6942", v29: "a7dcaa6")

@@ -26,8 +26,10 @@ public struct ContainerLogFilter: Sendable, Hashable {
 }
 
 extension Engine {
-  /// The names of the available log drivers. `gcplogs` is omitted, because Linux distributions build Docker without it.
-  public static let logDrivers = ["awslogs", "fluentd", "gelf", "journald", "json-file", "local", "splunk", "syslog"]
+  /// The names of the available log drivers.
+  public static let logDrivers = [
+    "awslogs", "fluentd", "gcplogs", "gelf", "journald", "json-file", "local", "splunk", "syslog",
+  ]
 
   /// Returns the log lines that match the filter, oldest first. Also returns the line number from which to continue
   /// when following the log.

@@ -6,7 +6,7 @@ public enum DockerReleaseConstants {
   /// The kernel version of the simulated machines.
   public static let kernelVersion = ProcAndSysFiles.kernelRelease
   /// docker-init's version and commit. Distribution packages report no commit.
-  public static let dockerInit = (version: "0.19.0", commit: "")
+  public static let dockerInit = (version: "0.19.0", commit: "de40ad0")
 
   /// The output of `runc features`: a JSON document in a string, which clients pass on without parsing.
   ///

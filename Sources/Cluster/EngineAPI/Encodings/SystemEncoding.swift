@@ -287,7 +287,7 @@ extension JSONWriter {
   private mutating func writeRuntimeAndSecurityInfo(of daemon: DaemonFlags, for version: APIVersion) {
     field("Isolation", "")
     field("InitBinary", "docker-init")
-    writeGitCommitField("ContainerdCommit", commitID: "", for: version)
+    writeGitCommitField("ContainerdCommit", commitID: daemon.engineVersion.release.containerdCommit, for: version)
     writeGitCommitField("RuncCommit", commitID: daemon.engineVersion.release.runcCommit, for: version)
     writeGitCommitField("InitCommit", commitID: DockerReleaseConstants.dockerInit.commit, for: version)
     field(

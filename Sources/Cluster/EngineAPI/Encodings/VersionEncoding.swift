@@ -12,7 +12,9 @@ extension SimulatedAPIResponse {
         writer.field("Components") { writer in
           writer.array { writer in
             writer.writeComponent("Engine", version: release.number) { $0.writeEngineDetails(of: daemon) }
-            writer.writeComponent("containerd", version: release.containerdVersion) { $0.field("GitCommit", "") }
+            writer.writeComponent("containerd", version: release.containerdVersion) {
+              $0.field("GitCommit", release.containerdCommit)
+            }
             writer.writeComponent("runc", version: release.runcVersion) { $0.field("GitCommit", release.runcCommit) }
             writer.writeComponent("docker-init", version: dockerInit.version) {
               $0.field("GitCommit", dockerInit.commit)
