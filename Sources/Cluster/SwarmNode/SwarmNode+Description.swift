@@ -25,7 +25,7 @@ extension SwarmNode {
       description.engineLabels[String(parts[0])] = parts.count > 1 ? String(parts[1]) : ""
     }
     description.engineVersion = engine.dockerVersion.release.number
-    description.plugins = ReportedDockerVersion.builtInPluginsPlusVolumeDrivers(engine.volumeDrivers)
+    description.plugins = BuiltInPlugins.all(withVolumeDrivers: engine.volumeDrivers)
     description.trust = swarm?.identity?.trust ?? NodeTLSInfo()
     applyCapturedFacts(to: &description)
     return description

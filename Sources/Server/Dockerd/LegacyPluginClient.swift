@@ -53,7 +53,7 @@ final class LegacyPluginClient {
   func callDriverPluginIfNeeded(for request: EngineRequest, then resume: @escaping (String?) -> Void) {
     let isVolume = request.target.hasSuffix("/volumes/create")
     guard isVolume || request.target.hasSuffix("/networks/create"), let body = try? JSON.parse(request.body),
-      let driver = body["Driver"].string, !(ReportedDockerVersion.networkDrivers + ["", "local"]).contains(driver),
+      let driver = body["Driver"].string, !(BuiltInPlugins.networkDrivers + ["", "local"]).contains(driver),
       findPluginAddress(of: driver) != nil
     else { return resume(nil) }
     activatePlugin(named: driver) { [self] hasVolumes in

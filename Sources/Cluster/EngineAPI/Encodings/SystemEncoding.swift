@@ -156,7 +156,7 @@ extension JSONWriter {
       writer.writeStorageDriverInfo(of: info.daemon)
       writer.object("Plugins") { writer in
         writer.field("Volume", info.volumeDrivers)
-        writer.field("Network", ReportedDockerVersion.networkDrivers)
+        writer.field("Network", BuiltInPlugins.networkDrivers)
         writer.writeNullField("Authorization")
         writer.field("Log", Engine.logDrivers)
       }

@@ -21,7 +21,7 @@ struct CapturedNodeList {
   private var addresses: Set<IPv4Address> = []
   private var lastSpareAddress: IPv4Address = IPv4Address(198, 18, 0, 1)
 
-  private static let builtInPlugins: [EnginePlugin] = ReportedDockerVersion.builtInPluginsPlusVolumeDrivers(["local"])
+  private static let builtInPlugins: [EnginePlugin] = BuiltInPlugins.all(withVolumeDrivers: ["local"])
   private static let managerLimit: Int = 99
 
   init(_ swarm: CapturedSwarm) throws(ExperimentError) {

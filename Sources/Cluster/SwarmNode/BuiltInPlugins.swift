@@ -2,12 +2,12 @@ import Engine
 import SwarmModel
 
 /// The plugins that simulated engines report.
-public enum ReportedDockerVersion {
+public enum BuiltInPlugins {
   /// The built-in network drivers.
   public static let networkDrivers = ["bridge", "host", "ipvlan", "macvlan", "null", "overlay"]
 
   /// Returns the plugins of an engine with these volume drivers, in the order that Docker reports them.
-  public static func builtInPluginsPlusVolumeDrivers(_ drivers: [String]) -> [EnginePlugin] {
+  public static func all(withVolumeDrivers drivers: [String]) -> [EnginePlugin] {
     drivers.count == 1 ? plugins : plugins.dropLast() + drivers.map { EnginePlugin(type: "Volume", name: $0) }
   }
 
