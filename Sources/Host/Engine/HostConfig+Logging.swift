@@ -12,7 +12,7 @@ extension HostConfig {
   /// The log options that each log driver accepts in addition to the common ones. An option name that ends in a dash
   /// matches any option with that prefix.
   private static let ownLogOptions: SortedMap<String, String> = [
-    "awslogs": "awslogs-", "journald": "", "json-file": "compress max-file max-size",
+    "awslogs": "awslogs-", "gcplogs": "gcp-", "journald": "", "json-file": "compress max-file max-size",
     "local": "compress max-file max-size",
     "fluentd": """
     fluentd-address fluentd-async fluentd-async-reconnect-interval fluentd-buffer-limit fluentd-max-retries

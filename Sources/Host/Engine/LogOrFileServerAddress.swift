@@ -36,6 +36,7 @@ public struct LogOrFileServerAddress: Sendable, Hashable, CustomStringConvertibl
     case "splunk" where booleanOption(named: "splunk-verify-connection") != false:
       self.init(options["splunk-url"] ?? "", defaultPort: 443)
     case "awslogs": self.init("logs.\(options["awslogs-region"] ?? "us-east-1").amazonaws.com", defaultPort: 443)
+    case "gcplogs": self.init("logging.googleapis.com", defaultPort: 443)
     default: return nil
     }
   }
