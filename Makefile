@@ -1,20 +1,25 @@
 # `make` alone lists the targets.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help setup build install uninstall dist test test-all sweeps fmt lint lint-scripts macos labs released real backend browser \
-  screenshots walk kills clients packages chaos fuzz replay golden bench bench-build bench-storage bench-rewind bench-class history proto docs
+.PHONY: help setup quick build install uninstall dist test test-integration test-release test-all sweeps fmt lint lint-scripts \
+  macos labs released real backend browser screenshots walk kills clients packages chaos fuzz replay golden \
+  bench bench-build bench-storage bench-rewind bench-class history proto docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
+SWARMLAB ?= .build/debug/swarmlab
 SWEEPS := HistoryTests.(Storm|Fork|Restart)Tests
 PREFIX ?= /usr/local
 # sh does not expand the tilde of PREFIX=~/.local.
 TARGET := $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
 help:  ## list the targets
-	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1|\2/p' Makefile | awk -F'|' '{ printf "%-20s %s\n", $$1, $$2 }'
+	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1|\2/p' Makefile | awk -F'|' '{ printf "%-24s %s\n", $$1, $$2 }'
 
 setup:  ## check that what a build needs is there, and say what is not
 	@sh scripts/setup
+
+quick:  ## build the quick binary, .build/debug/swarmlab
+	@sh scripts/is-current debug || sh scripts/build quick
 
 build:  ## build the optimised binary, .build/release/swarmlab
 	@sh scripts/is-current release || sh scripts/build optimised
@@ -31,8 +36,12 @@ dist: build  ## write an archive, a .deb, a container image and checksums into d
 test:  ## lint, unit tests, transcripts, labs and released folders, on the quick build
 	@sh scripts/test --skip '$(SWEEPS)'
 
-test-all: lint-scripts test build  ## `test`, then every other suite
-	@sh scripts/test-all
+test-integration: quick  ## test the quick build with a browser, real engines, other people's clients, and kills
+	@sh scripts/test-integration
+
+test-release: macos sweeps labs released history chaos fuzz walk packages  ## long random tests, the optimised build and its packages
+
+test-all: lint-scripts test test-integration test-release  ## every suite
 
 sweeps:  ## the unit tests that go through many seeds
 	@sh scripts/unit --filter '$(SWEEPS)'
@@ -57,27 +66,27 @@ labs: build  ## test every lab and its exercises on five seeds
 released: build  ## open the lab folders of earlier builds, and check that all is there
 	@sh scripts/released $(ARGS)
 
-real: build  ## run real containers on a Docker of the test's own; needs root
+real: quick  ## run real containers on a Docker of the test's own; needs root
 	@sh scripts/real
 
-backend: build  ## run labs with --backend on three Dockers of the test's own; needs root
+backend: quick  ## run labs with --backend on three Dockers of the test's own; needs root
 	@sh scripts/backend
 
-browser: build  ## test the dashboard in headless Chromium
+browser: quick  ## test the dashboard in headless Chromium
 	@sh scripts/browser
 
-screenshots: build  ## take the pictures of the README anew
+screenshots: quick  ## take the pictures of the README anew
 	@sh scripts/browser screenshots.py
 
 walk: build  ## take random walks through all that a user can do to a lab; ARGS="FIRST-SEED LAST-SEED LENGTH"
 	@WALK="$(or $(ARGS),3 8 200)" WALK_BINARY="$(CURDIR)/$(OPTIMISED)" sh scripts/unit --filter RandomWalkTests
 	@grep -a '^walk [0-9]' .build/unit.log
 
-kills: build  ## kill a lab's server at random under load and look for what is lost; ARGS="ROUNDS SEED"
-	@python3 -B Tests/Clients/kills.py $(OPTIMISED) $(or $(ARGS),40)
-	@python3 -B Tests/Clients/rewind_kills.py $(OPTIMISED) $(or $(ARGS),100)
+kills: quick  ## kill a lab's server at random under load and look for what is lost; ARGS="ROUNDS SEED"
+	@python3 -B Tests/Clients/kills.py $(SWARMLAB) $(or $(ARGS),40)
+	@python3 -B Tests/Clients/rewind_kills.py $(SWARMLAB) $(or $(ARGS),100)
 
-clients: build  ## drive labs with docker-py, the docker CLI, buildx and fish
+clients: quick  ## drive labs with docker-py, the docker CLI, buildx and fish
 	@sh scripts/clients
 
 packages: dist  ## run a swarm from each package, and from a git URL

@@ -1,6 +1,10 @@
 # shellcheck shell=sh
 # What the suites of `make test-all` share. Sourced from the repository's root.
 
+# The binary under test.
+SWARMLAB=${SWARMLAB:-$PWD/.build/debug/swarmlab}
+export SWARMLAB
+
 # Ends a suite that cannot run here. In CI that is a failure.
 skip() {
   if [ "${CI:-}" = true ]; then
@@ -50,6 +54,6 @@ use_dockerd() {
         for package in *.deb; do dpkg -x "$package" .; done
     ) || skip "Debian's Docker could not be fetched"
   fi
-  python3 -B Tests/Clients/real.py .build/release/swarmlab probe ||
+  python3 -B Tests/Clients/real.py "$SWARMLAB" probe ||
     skip "no Docker can run here; it takes root, python3, docker.io and busybox-static"
 }

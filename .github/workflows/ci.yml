@@ -12,7 +12,11 @@ permissions:
 jobs:
   linux:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [bash .ci/run, make -k test-release]
     container:
       image: swift:6.3-bookworm
       # The tests of real containers start a Docker of their own.
@@ -24,8 +28,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: bash .ci/run
+      - run: ${{ matrix.command }}
       - uses: actions/upload-artifact@v4
+        if: contains(matrix.command, 'test-release')
         with:
           name: swarmlab-linux
           path: dist/
