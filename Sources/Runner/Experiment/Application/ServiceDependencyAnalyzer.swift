@@ -12,6 +12,8 @@ struct ServiceDependencyAnalyzer {
 
   private let facts: [CatalogedService]
   private let routes: SortedMap<String, ProxyRoutes>
+  /// The positions in `facts` of the services on each network.
+  private var membersByNetwork: [String: [Int]] = [:]
   private(set) var descriptions: SortedMap<String, ServiceDescription>
 
   /// Words in an environment variable's name that show that it holds the address of the service itself or of its
@@ -30,6 +32,9 @@ struct ServiceDependencyAnalyzer {
     self.facts = facts
     self.routes = routes
     self.descriptions = descriptions
+    for (index, fact) in facts.enumerated() {
+      for network in fact.service.networks { membersByNetwork[network, default: []].append(index) }
+    }
     for caller in facts {
       addProxyBackendDependencies(of: caller)
       addDependenciesFromEnvironment(of: caller)
@@ -45,7 +50,10 @@ struct ServiceDependencyAnalyzer {
   }
 
   private func servicesSharingNetwork(with caller: CatalogedService) -> [CatalogedService] {
-    facts.filter { $0.service.name != caller.service.name && $0.service.sharesNetwork(with: caller.service) }
+    let candidates = Set(caller.service.networks.flatMap { membersByNetwork[$0] ?? [] }).sorted().map { facts[$0] }
+    return candidates.filter {
+      $0.service.name != caller.service.name && $0.service.sharesNetwork(with: caller.service)
+    }
   }
 
   /// Returns the service that a host name means to a caller, preferring one in the caller's own stack.
