@@ -40,6 +40,7 @@ test-integration: quick  ## test the quick build with a browser, real engines, o
 	@sh scripts/test-integration
 
 test-release: macos sweeps labs released history chaos fuzz walk packages  ## long random tests, the optimised build and its packages
+	@$(MAKE) --no-print-directory kills SWARMLAB=$(OPTIMISED)
 
 test-all: lint-scripts test test-integration test-release  ## every suite
 
