@@ -50,8 +50,9 @@ struct RecordedBodiesTests {
       #expect(types[0] == types[1], "\(path)")
       guard case .string = recorded["answer"] else {
         let comparison = BodyComparison(recorded["answer"], (try? JSON.parse(answer.body)) ?? .null)
-        #expect(comparison.shape == [], "\(path)")
-        // The recorded engines were Debian's build, which lacks this log driver.
+        // The recorded engines were Debian's build. It lacks gcplogs, and omits `Expected` for two empty commits.
+        let shapeDifferences = comparison.shape.filter { !$0.hasSuffix(#"Commit: keys ["ID"] / ["Expected", "ID"]"#) }
+        #expect(shapeDifferences == [], "\(path)")
         let differences = comparison.value.filter { !$0.hasSuffix(".Plugins: extra gcplogs") }
         if !Self.ownValues.contains(path) { #expect(differences == [], "\(path)") }
         continue
