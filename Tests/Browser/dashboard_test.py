@@ -28,7 +28,8 @@ class Failures(Stage):
         self.shows("#command", "swarmlab chaos --name own kill manager1")
         self.shows("#standing", "No working leader")
         self.shows("#services", "5/6 running")
-        self.choose("More time controls", "Advance 10 seconds")
+        with self.page.expect_response("**/clock/advance"):
+            self.choose("More time controls", "Advance 10 seconds")
         self.shows("#networks", re.compile(r"outside → web: \d+ answered, \d+ unanswered"))
         self.advance("3m")
         self.shows("#standing", re.compile("manager[23] is the leader"))
@@ -48,8 +49,10 @@ class Failures(Stage):
 
     def test_the_page_explains_a_dead_node_and_continues_from_before_its_death(self):
         self.advance("10s")
-        self.choose("Actions for worker1", "Kill")
+        with self.page.expect_response("**/chaos"):
+            self.choose("Actions for worker1", "Kill")
         self.advance("1m")
+        self.shows("#why", "marks worker1 Down")
         self.page.get_by_role("button", name="worker1", exact=True).click()
         self.click("What would help?")
         self.shows("#explanation", re.compile("worker1 is switched off.*swarmlab chaos restart worker1"))
