@@ -28,6 +28,9 @@ extension Persona {
   }
 
   static func isFiniteAction(_ commandLine: [String]) -> Bool {
-    commandLine.count > 1 && ImageTools.finiteActions.contains(commandLine[1])
+    let tool = LocallyBuiltImage.baseName(commandLine.first ?? "")
+    let action = commandLine.dropFirst().first ?? ""
+    return ImageTools.finiteTools.contains(tool) || ImageTools.finiteActions.contains(action)
+      || ImageTools.finiteActionsByTool[tool]?.contains(action) == true
   }
 }

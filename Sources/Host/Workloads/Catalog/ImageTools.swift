@@ -32,6 +32,21 @@ enum ImageTools {
     "list", "ls", "test", "version",
   ]
 
+  /// Further such first arguments, by tool.
+  static let finiteActionsByTool: SortedMap<String, Set<String>> = [
+    "cargo": ["check", "clippy", "fetch", "fmt", "new"],
+    "composer": ["create-project", "dump-autoload", "require", "update"],
+    "go": ["env", "fmt", "generate", "get", "mod", "vet"],
+    "gradle": ["assemble", "check", "jar"],
+    "mvn": ["compile", "package", "verify"],
+    "php": ["--ini", "-i", "-l", "-m"],
+  ]
+
+  /// Tools that never run an application.
+  static let finiteTools: Set<String> = [
+    "cpan", "cpanm", "erb", "gofmt", "jar", "javac", "keytool", "pear", "pecl", "phpize", "rustc", "rustdoc",
+  ]
+
   private static let java: String = "jar java javac jshell keytool"
 
   private static let languages: SortedMap<String, String> = [
