@@ -42,7 +42,8 @@ struct TestCapture {
     nodes.append(Self.merge(usual, changes))
   }
 
-  /// Adds a service. Each task is written as `SLOT NODE [STATE [DESIRED-STATE [IMAGE]]]`, with `-` for no node.
+  /// Adds a service. Each task is written as `SLOT NODE [STATE [DESIRED-STATE [IMAGE [OUTDATED-FIELD]]]]`, with `-` for
+  /// no node or the usual value.
   mutating func addService(
     _ name: String, tasks lines: [String], template: JSON = [:], mode: JSON? = nil, _ changes: JSON = [:]
   ) {
@@ -60,6 +61,7 @@ struct TestCapture {
         "ServiceID": .string(name), "Slot": .int(Int64(row[0]) ?? 0), "NodeID": word(1, or: .null),
         "Status": ["State": word(2, or: "running")], "DesiredState": word(3, or: "running"),
         "Spec": ["ContainerSpec": ["Image": word(4, or: .null)]],
+        "OutdatedFields": .array(row.dropFirst(5).map(JSON.string)),
       ])
     }
   }

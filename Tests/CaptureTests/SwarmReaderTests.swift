@@ -22,6 +22,18 @@ import Testing
     #expect(swarm.bytes.includes("\"cifs\"") && swarm.bytes.includes("\"addr=nas,"))
   }
 
+  @Test("of a task's earlier spec, the names of the changed fields are kept") func outdatedFields() throws {
+    let manager = try FakeManager()
+    var task = try #require(manager.answers["/tasks"]?[0])
+    var spec = try #require(manager.answers["/services"]?[0]["Spec"]["TaskTemplate"])
+    for (forceUpdate, expected) in [(nil, .null), (1, ["ForceUpdate"])] as [(JSON?, JSON)] {
+      spec[field: "ForceUpdate"] = forceUpdate
+      task[field: "Spec"] = spec
+      manager.answers["/tasks"] = [task]
+      #expect(try manager.capture().tasks[0]["OutdatedFields"] == expected)
+    }
+  }
+
   @Test("a service that crashes between any two requests is captured, with its last failure") func crashLoop() throws {
     let manager = try FakeManager()
     var count: Int64 = 0

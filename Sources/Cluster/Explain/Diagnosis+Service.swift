@@ -28,7 +28,7 @@ extension Diagnosis {
     }
     if tally.desired == 0 { addCause("It is scaled to 0 replicas.") }
     let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.machineExists).sorted()
-    let isShort = !tally.isFull || service.isUpdating
+    let isShort = !tally.isFull || service.hasUnfinishedUpdate
     diagnoseMachines(hosts.filter { isShort || !world[$0].isUp })
     diagnoseUpdate(of: service, tasks: tally)
     if !tally.isFull { diagnosePlacement(of: service, tasks: tally, in: swarm) }
@@ -45,7 +45,7 @@ extension Diagnosis {
   }
 
   private mutating func diagnoseUpdate(of service: Service, tasks tally: ServiceTaskSummary) {
-    guard service.isUpdating, let status = service.updateStatus else { return }
+    guard service.hasUnfinishedUpdate, let status = service.updateStatus else { return }
     let spec = service.spec.value
     let isRollback = status.state == .rollbackStarted || status.state == .rollbackPaused
     let word = isRollback ? "rollback" : "update"

@@ -67,7 +67,7 @@ enum ExplanationSubject {
       return node.status.state == .ready && node.spec.availability == .active && hasLeader ? [] : nil
     case .service(let id, _):
       guard let store = stores.first(where: { $0.services.contains(id) }), let service = store.services[id]?.value,
-        !service.isUpdating
+        !service.hasUnfinishedUpdate
       else { return nil }
       let alive = Set(world.machines.filter { world[$0].isUp }.compactMap { world[$0].nodeID })
       let tally = ServiceTaskSummary(of: service, in: store)
@@ -104,5 +104,7 @@ extension SwarmTask {
 
 extension Service {
   /// Whether an update or rollback is in progress or paused.
-  var isUpdating: Bool { [.updating, .paused, .rollbackStarted, .rollbackPaused].contains(updateStatus?.state) }
+  var hasUnfinishedUpdate: Bool {
+    [.updating, .paused, .rollbackStarted, .rollbackPaused].contains(updateStatus?.state)
+  }
 }

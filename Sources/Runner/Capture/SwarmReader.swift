@@ -38,7 +38,8 @@ package struct SwarmReader {
       "manager": ownNode?["Description"]["Hostname"] ?? info["Name"],
       "minAPIVersion": (try? JSON.parse(version.body))?["MinAPIVersion"] ?? .null,
       "blindSpots": .array(blindSpots.map(JSON.string)), "swarm": info["Swarm"]["Cluster"],
-      "nodes": .array(listing.nodes), "services": .array(listing.services), "tasks": .array(listing.currentTasks),
+      "nodes": .array(listing.nodes), "services": .array(listing.services),
+      "tasks": .array(listing.addingOutdatedFields(to: listing.currentTasks)),
       "networks": .array(listing.networks), "secrets": .array(listing.secrets), "configs": .array(listing.configs),
       "images": .array(images),
     ]

@@ -2,6 +2,7 @@ import Engine
 import Experiment
 import SimBase
 import SimKernel
+import SwarmManager
 import SwarmModel
 import SwarmNode
 import SwarmStore
@@ -105,8 +106,9 @@ struct ReplicaCounter {
       } else {
         globalServices.append((index, service.value.id))
       }
-      let state = service.value.updateStatus?.state
-      if state == .updating || state == .rollbackStarted { counts.isUpdating = true }
+      // An experiment does not wait for an update that was already stuck in the captured swarm.
+      let wasStuck = service.value.updateStatus?.message == RestoredServiceState.updateMessage
+      if service.value.isUpdating, !wasStuck { counts.isUpdating = true }
     }
   }
 }

@@ -1,4 +1,5 @@
 import SimBase
+import SwarmManager
 import SwarmModel
 import SwarmStore
 import World
@@ -122,8 +123,4 @@ struct SwarmChangeTracker {
     let isDown = !stored.contains { $0.isWanted && !$0.isUnplaced }
     return isDown && tasks.contains { $0.kind == .unplaced } ? "No task of \(service.name) can run" : nil
   }
-}
-
-extension Service {
-  var isUpdating: Bool { updateStatus?.state == .updating || updateStatus?.state == .rollbackStarted }
 }

@@ -1,4 +1,5 @@
 import SimBase
+import SwarmManager
 import SwarmModel
 import SwarmStore
 
@@ -31,8 +32,13 @@ struct ServiceTaskComparison {
     let old = tasksBySlot(in: before)
     let new = tasksBySlot(in: after)
     return Set(old.keys).union(new.keys).sorted { ($0.count, $0) < ($1.count, $1) }.compactMap { slot in
-      let oldTask = old[slot]?.last { $0.isWanted && !$0.hasFinished }
-      let newTask = new[slot]?.last { $0.hasFinished ? before.tasks[$0.id]?.value.hasFinished != true : $0.isWanted }
+      let oldTasks = (old[slot] ?? []).filter { $0.isWanted && !$0.hasFinished }
+      let newTasks = (new[slot] ?? []).filter {
+        $0.hasFinished ? before.tasks[$0.id]?.value.hasFinished != true : $0.isWanted
+      }
+      // During a stuck start-first update, the slot's task is the one that runs beside the pending one.
+      let oldTask = oldTasks.last { !$0.isUnplaced } ?? oldTasks.last
+      let newTask = newTasks.last { !$0.isUnplaced || !before.tasks.contains($0.id) } ?? newTasks.last
       let failure = new[slot]?.last { $0.hasFailed && !before.tasks.contains($0.id) }
       guard let (kind, reason) = classify(old: oldTask, new: newTask, failure: failure) else { return nil }
       return TaskChange(

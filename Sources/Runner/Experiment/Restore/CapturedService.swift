@@ -3,7 +3,7 @@ import EngineTypes
 import SimBase
 import SwarmModel
 
-/// A service of a captured swarm, with the one task of each slot that a lab restores.
+/// A service of a captured swarm, with the tasks that a lab restores.
 struct CapturedService: Sendable {
   struct Task: Sendable {
     let slot: Int64
@@ -12,15 +12,21 @@ struct CapturedService: Sendable {
     var state: TaskState
     let desiredState: TaskState
     let image: String
+    /// The fields of the service's task template that have changed since the task was created.
+    let outdatedFields: [String]
 
     var isWanted: Bool { desiredState <= .complete && !state.isTerminal }
     var isRunning: Bool { isWanted && state == .running }
+    var isPendingWithCurrentSpec: Bool { isWanted && state == .pending && outdatedFields.isEmpty }
   }
 
   /// The service, as `GET /services` lists it.
   let object: JSON
   let name: String
+  /// One task for each slot, and the pending replacements of a stuck start-first update.
   private(set) var tasks: [Task] = []
+  /// Whether an update waits for a new task that cannot be placed.
+  private(set) var isUpdateStuck: Bool = false
   /// What the tasks of each of its images did.
   private(set) var programs: [CapturedEnvironment.Program] = []
 
@@ -31,7 +37,10 @@ struct CapturedService: Sendable {
     let iteration = object["JobStatus"]["JobIteration"]["Index"].int ?? 0
     let all = objects.filter { $0["JobIteration"]["Index"].int ?? 0 == iteration }
       .map { Task($0, serviceImage: image) }.filter { $0.desiredState != .remove }
-    let isGlobal = isGlobal
+    // An unchanged deployment clears the status of an update, although the update goes on.
+    let hasTasksToReplace = all.contains { $0.isWanted && $0.outdatedFields.contains { $0 != "Placement" } }
+    let isUnfinished = isUpdating || (updateState.isEmpty && hasTasksToReplace)
+    isUpdateStuck = isUnfinished && !isJob && all.contains(where: \.isPendingWithCurrentSpec)
     var slots = SortedMap<String, Task>()
     for var task in all {
       // A task that has ended holds its slot until the swarm replaces it.
@@ -43,10 +52,11 @@ struct CapturedService: Sendable {
         task.state = .pending
       }
       if task.desiredState > .complete, !task.state.isTerminal { task.state = .shutdown }
-      let key = isGlobal ? task.node ?? "" : String(task.slot)
+      let key = slotKey(of: task)
       if task.rank > slots[key]?.rank ?? -1 { slots[key] = task }
     }
-    tasks = slots.values
+    let replacements = all.filter { $0.isPendingWithCurrentSpec && slots[slotKey(of: $0)]?.isRunning == true }
+    tasks = slots.values + (isUpdateStuck ? replacements : [])
     programs = Set(all.map(\.image) + [image]).sorted().map { image in
       CapturedEnvironment.Program(
         image: image, commandLine: container["Command"].strings + container["Args"].strings,
@@ -65,8 +75,15 @@ struct CapturedService: Sendable {
   var updateState: String { object["UpdateStatus"]["State"].string ?? "" }
   var isUpdatePaused: Bool { ["paused", "rollback_paused"].contains(updateState) }
   var isUpdating: Bool { ["updating", "rollback_started"].contains(updateState) }
+  /// The state of the update in the lab; nil if the lab begins with every task up to date.
+  var restoredUpdateState: String? {
+    guard isUpdatePaused || isUpdateStuck else { return nil }
+    return updateState.isEmpty ? "updating" : updateState
+  }
   /// Whether some of its tasks end soon after they start.
   var hasEndingTasks: Bool { programs.contains { $0.outcome != .runs && $0.image == image } }
+
+  private func slotKey(of task: Task) -> String { isGlobal ? task.node ?? "" : String(task.slot) }
 
   /// Returns what the tasks of one image show about its program.
   private func outcome(of tasks: [Task]) -> CapturedEnvironment.Outcome {
@@ -86,7 +103,8 @@ extension CapturedService.Task {
     self.init(
       slot: object["Slot"].int ?? 0, node: object["NodeID"].string.flatMap { $0.isEmpty ? nil : $0 },
       state: state(object["Status"]["State"]), desiredState: state(object["DesiredState"]),
-      image: object["Spec"]["ContainerSpec"]["Image"].string ?? serviceImage)
+      image: object["Spec"]["ContainerSpec"]["Image"].string ?? serviceImage,
+      outdatedFields: object["OutdatedFields"].strings)
   }
 
   /// Of the tasks of a slot, the one with the highest rank is restored.

@@ -137,8 +137,12 @@ struct RestorePlan: Sendable {
 
   private static func gaps(of service: CapturedService) -> [String] {
     var lines: [String] = []
-    if service.isUpdating { lines.append("its update was under way; here it is complete") }
-    if service.isUpdatePaused { lines.append("its update is paused; of its earlier spec, only the image is known") }
+    if service.restoredUpdateState != nil {
+      let state = service.isUpdatePaused ? "is paused" : "waits for a pending task"
+      lines.append("its update \(state); of its earlier spec, only the image is known")
+    } else if service.isUpdating {
+      lines.append("its update was under way; here it is complete")
+    }
     if service.programs.contains(where: { $0.outcome == .fails && $0.image == service.image }) {
       lines.append(
         "its tasks were failing; here they exit with 1 until its image, command, configs or variables change")

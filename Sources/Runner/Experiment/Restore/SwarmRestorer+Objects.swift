@@ -65,11 +65,12 @@ extension SwarmRestorer {
       [
         "Slot": .int(task.slot), "NodeID": task.node.flatMap { ids[$0] }.map(JSON.string) ?? .null,
         "State": .string(task.state.apiName), "DesiredState": .string(task.desiredState.apiName),
-        "Image": service.isUpdatePaused && task.image != service.image ? .string(task.image) : .null,
+        "Image": .string(task.image), "OutdatedFields": .array(task.outdatedFields.map(JSON.string)),
       ]
     }
     body[field: RestoredServiceState.key] = [
-      "Tasks": .array(tasks), "Ports": service.object["Endpoint"]["Ports"], "UpdateState": .string(service.updateState),
+      "Tasks": .array(tasks), "Ports": service.object["Endpoint"]["Ports"],
+      "UpdateState": service.restoredUpdateState.map(JSON.string) ?? .null,
     ]
     _ = try create("service", body)
   }

@@ -13,6 +13,8 @@ public struct RestoredServiceState: Sendable, Equatable {
   /// The label of a node that is paused only while tasks are restored. The real node was not updated, so the end of
   /// this pause must not make the constraint enforcer evict anything.
   public static let restoringLabel: String = "swarmlab.restoring"
+  /// The message of an update that was paused or stuck in the captured swarm.
+  public static let updateMessage: String = "restored from a captured swarm"
 
   /// `Tasks`, `Ports` and `UpdateState`, in the Engine API's terms and with the lab's node IDs.
   private let json: JSON
@@ -25,12 +27,15 @@ public struct RestoredServiceState: Sendable, Equatable {
 
   /// Gives a new service its ports and update status.
   func restore(_ service: inout Service, in store: Store) {
-    // Tasks with an earlier image have version 0.
+    // Tasks with an earlier spec have version 0.
     service.specVersion = 1
-    var status = UpdateStatus()
-    status.message = "restored from a captured swarm"
-    status.state = json["UpdateState"] == "paused" ? .paused : .rollbackPaused
-    if json["UpdateState"].string == status.state.apiName { service.updateStatus = status }
+    let unfinished: [UpdateState] = [.updating, .paused, .rollbackStarted, .rollbackPaused]
+    if let state = unfinished.first(where: { $0.apiName == json["UpdateState"].string }) {
+      var status = UpdateStatus()
+      status.message = Self.updateMessage
+      status.state = state
+      service.updateStatus = status
+    }
 
     let spec = service.spec.value
     guard spec.publishesByMesh, let ingress = store.ingressNetwork else { return }
@@ -52,15 +57,18 @@ public struct RestoredServiceState: Sendable, Equatable {
     service.endpoint = endpoint
   }
 
-  /// Writes the tasks of a new service, at most one for each slot.
+  /// Writes the tasks of a new service, at most one up-to-date and one outdated task for each slot.
   func createTasks(of service: Service, in tx: inout Transaction, rng: inout SeededRNG) {
     let mode = service.spec.value.mode
-    var takenSlots: Set<TaskSlotIdentifier> = []
+    var upToDateSlots: Set<TaskSlotIdentifier> = []
+    var outdatedSlots: Set<TaskSlotIdentifier> = []
     for entry in (json["Tasks"].array ?? []).prefix(InputLimits.tasks) {
       let node = entry["NodeID"].string.flatMap { NodeID($0) }.flatMap { tx.store.nodes.contains($0) ? $0 : nil }
       let slot = mode.isGlobal ? 0 : UInt64(UInt32(clamping: entry["Slot"].int ?? 0))
       let slotKey = TaskSlotIdentifier(service: service.id, slot: slot, node: mode.isGlobal ? node : nil)
-      guard node != nil || !mode.isGlobal, takenSlots.insert(slotKey).inserted else { continue }
+      let earlier = Self.earlierSpec(ofTask: entry, in: service)
+      let isFirst = (earlier == nil ? upToDateSlots.insert(slotKey) : outdatedSlots.insert(slotKey)).inserted
+      guard node != nil || !mode.isGlobal, isFirst else { continue }
       var task = newTask(for: service, slot: slot, node: node, cluster: tx.store.cluster?.value, at: tx.now, rng: &rng)
       let state = TaskState.allCases.first { $0.apiName == entry["State"].string } ?? .new
       task.isRestored = state.isTerminal || state >= .assigned && node != nil
@@ -70,15 +78,32 @@ public struct RestoredServiceState: Sendable, Equatable {
       } else if entry["DesiredState"] == "ready", !mode.isJob {
         task.desiredState = .ready
       }
-      if let image = entry["Image"].string, var container = task.spec.container {
-        var earlier = service.spec.value
-        container.image = image
-        earlier.task.runtime = .container(container)
+      if let earlier {
         task.serviceSpec = Shared(earlier)
         task.specVersion = 0
       }
       tx.put(task, by: .controlAPI)
     }
+  }
+
+  /// Returns a substitute for the spec of a task that an unfinished update has not reached; nil for any other task.
+  /// A capture has no earlier specs, so the substitute differs just enough for an update to treat it like the real one.
+  private static func earlierSpec(ofTask entry: JSON, in service: Service) -> ServiceSpec? {
+    guard service.updateStatus != nil else { return nil }
+    let fields: [JSON] = entry["OutdatedFields"].array ?? []
+    var spec = service.spec.value
+    if let image = entry["Image"].string, var container = spec.task.container, container.image != image {
+      container.image = image
+      spec.task.runtime = .container(container)
+    } else if fields == ["Placement"] {
+      spec.task.placement = nil
+    } else if !fields.isEmpty {
+      // No number of forced updates reaches this value.
+      spec.task.forceUpdate = UInt64(Int32.max)
+    } else {
+      return nil
+    }
+    return spec
   }
 }
 

@@ -97,7 +97,10 @@ public struct GlobalOrchestrator: LeaderOnlyComponent {
       }
     case .service(let old, let new?):
       if new.value.isGlobal {
-        if old == nil { restarts.adoptRestoredTasks(of: new.value.id, in: store, at: now) }
+        if old == nil {
+          restarts.adoptRestoredTasks(of: new.value.id, in: store, at: now)
+          updates.adoptRestoredUpdate(of: new, in: store, at: now)
+        }
         trackGlobalService(new.value)
         enqueueChangeIfNotQueued(.serviceChanged(new.value.id))
       }

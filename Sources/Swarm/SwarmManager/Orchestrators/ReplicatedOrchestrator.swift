@@ -78,7 +78,10 @@ public struct ReplicatedOrchestrator: LeaderOnlyComponent {
     case .node(_, let new?): if new.value.isDownOrDrained { enqueueTaskRestarts(on: new.value.id, in: store) }
     case .node(let old?, nil): enqueueTaskRestarts(on: old.value.id, in: store)
     case .service(let old, let new?) where new.value.isReplicated:
-      if old == nil { restarts.adoptRestoredTasks(of: new.value.id, in: store, at: now) }
+      if old == nil {
+        restarts.adoptRestoredTasks(of: new.value.id, in: store, at: now)
+        updates.adoptRestoredUpdate(of: new, in: store, at: now)
+      }
       changedServices.insert(new.value.id)
     case .service(let old?, nil): if old.value.isReplicated { handleServiceRemoved(old.value.id) }
     case .task, .node, .service, .network, .secret, .config, .volume, .cluster: break

@@ -104,8 +104,9 @@ struct RollingUpdate: Sendable {
   /// How long a rollback takes when it has no tasks to replace.
   private static let emptyRollbackDuration = Duration.milliseconds(50)
 
-  /// Starts a rolling update of the given out-of-date slots.
-  init(of service: Shared<Service>, slots: [SlotTasks], at now: Instant) {
+  /// Starts a rolling update of the given out-of-date slots. For an update that is restored from a captured swarm,
+  /// `replacements` has the new tasks that the first slots are waiting for.
+  init(of service: Shared<Service>, slots: [SlotTasks], replacements: [TaskID] = [], at now: Instant) {
     let spec = service.value.spec.value
     self.service = service
     self.slots = slots
@@ -114,7 +115,14 @@ struct RollingUpdate: Sendable {
     monitor = config.monitor ?? .seconds(5)
     let count = config.parallelism == 0 ? slots.count : min(slots.count, Int(clamping: config.parallelism))
     workers = Array(repeating: .idle, count: count)
-    for worker in workers.indices { idle.append(worker) }
+    for (worker, task) in zip(workers.indices, replacements) {
+      workers[worker] = .coming(slot: worker)
+      awaiting[task] = worker
+      createdTasks[task] = .some(nil)
+      busyCount += 1
+    }
+    nextSlot = replacements.count
+    for worker in busyCount..<count { idle.append(worker) }
     if service.value.updateStatus == nil { steps.append(.begin) }
     assignSlotsToIdleWorkers(at: now)
   }

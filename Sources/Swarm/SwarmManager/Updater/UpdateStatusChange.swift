@@ -55,3 +55,8 @@ enum UpdateStatusChange: Sendable {
     tx.put(service)
   }
 }
+
+extension Service {
+  /// Whether an update or a rollback is under way.
+  package var isUpdating: Bool { updateStatus?.state == .updating || updateStatus?.state == .rollbackStarted }
+}

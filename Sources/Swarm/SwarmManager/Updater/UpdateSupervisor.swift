@@ -46,6 +46,31 @@ struct UpdateSupervisor: Sendable {
     rescheduleUpdateOrRemoveIfDone(of: id)
   }
 
+  /// Continues the update with which a service of a captured swarm was created. Unlike a new leader, it waits for the
+  /// pending tasks before it replaces any more.
+  mutating func adoptRestoredUpdate(of service: Shared<Service>, in store: Store, at now: Instant) {
+    let id = service.value.id
+    guard service.value.isUpdating else { return }
+    var outdated = SortedMap<TaskSlotIdentifier, SlotTasks>()
+    var pending: [(slot: TaskSlotIdentifier, task: TaskID)] = []
+    for stored in store.tasks(of: id) where stored.value.desiredState <= .running {
+      let task = stored.value
+      let slot = TaskSlotIdentifier(service: id, slot: task.slot, node: service.value.isGlobal ? task.nodeID : nil)
+      if Self.isSlotOutdated([stored], of: service.value, in: store) {
+        outdated[slot] = [stored]
+      } else if !task.isRestored {
+        pending.append((slot, task.id))
+      }
+    }
+    // A task beside an outdated one is certainly the update's own. Any other may be the result of a restart.
+    pending = pending.filter { outdated.contains($0.slot) } + pending.filter { !outdated.contains($0.slot) }
+    let waitingSlots: [SlotTasks] = pending.map { outdated[$0.slot] ?? [] }
+    for entry in pending { outdated[entry.slot] = nil }
+    updates[id] = RollingUpdate(
+      of: service, slots: waitingSlots + outdated.values, replacements: pending.map(\.task), at: now)
+    rescheduleUpdateOrRemoveIfDone(of: id)
+  }
+
   /// Cancels a service's update. Replacement tasks with a delayed start are still started.
   mutating func cancelUpdate(of service: ServiceID) {
     updates[service] = nil
