@@ -27,6 +27,10 @@ import Testing
       script: "docker node update --availability drain worker1; web --constraint node.hostname==worker1 nginx",
       cause: "1 node is drained: worker1", remedy: "--availability active worker1"),
     Stuck(
+      script: "web --constraint node.labels.a==2 nginx; pass 5s; docker service update -d web; "
+        + "for value in 1 2; do pass 5s; docker node update --label-add a=$value worker1; done",
+      cause: "Swarm stops retrying such a task", remedy: "--force web"),
+    Stuck(
       script: "web --replicas 5 --replicas-max-per-node 1 nginx", cause: "reached the limit of 1 per node",
       remedy: "--replicas-max-per-node 2"),
     Stuck(

@@ -21,6 +21,13 @@ extension Diagnosis {
     guard let stuck else { return }
     let obstacles = swarm.placementObstacles(for: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
     for obstacle in obstacles { addCause(obstacle.message) }
+    if stuck.nodeID == nil, let version = stuck.specVersion, version < service.specVersion {
+      addCause(
+        "A pending task is older than the service's last update. Swarm stops retrying such a task, even if a node "
+          + "fits later.")
+      let doesNodeFit = obstacles.reduce(0) { $0 + $1.nodes.count } < swarm.store.nodes.count
+      if doesNodeFit { suggestUpdate(of: service, flags: "--force") }
+    }
     let placement = stuck.spec.placement
     for obstacle in obstacles {
       let nodes = obstacle.nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }
