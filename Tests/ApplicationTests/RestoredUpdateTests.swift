@@ -1,3 +1,4 @@
+import DockerCLI
 import EngineTypes
 import SimBase
 import Testing
@@ -50,6 +51,19 @@ import Testing
     try swarm.pass(.minutes(2))
     #expect(try swarm.tasks(of: "web").count { $0.hasSuffix("running") } == 3)
     #expect(try swarm.tasks(of: "web").count { $0.hasSuffix("shutdown") } == 3)
+  }
+
+  @Test("a task that the scheduler gave up after an update stays pending until it is replaced")
+  mutating func noLongerRetried() throws {
+    capture.addService("web", tasks: ["1 - pending"])
+    capture.tasks[0][field: "FinalSchedulerError"] = "no suitable node"
+    let swarm = try RestoredTestSwarm(capture)
+    try swarm.docker("node update --label-add ssd=yes a")
+    #expect(try swarm.tasks(of: "web") == ["1 - pending"])
+    #expect(try swarm.get("/tasks")[0]["Status"]["Err"] == "no suitable node")
+    try swarm.docker("service update -d --force web")
+    try swarm.pass(.minutes(2))
+    #expect(try swarm.tasks(of: "web").count { $0.hasSuffix("running") } == 1)
   }
 
   @Test("a paused update that changed no image still has tasks to replace")

@@ -20,9 +20,9 @@ struct TestCapture {
     ["Id": "h", "Name": "host", "Driver": "host"],
   ]
   var configs: [JSON] = []
+  var tasks: [JSON] = []
   private var nodes: [JSON] = []
   private var services: [JSON] = []
-  private var tasks: [JSON] = []
 
   static let hidden: JSON = "[hidden-00000000-00000]"
 

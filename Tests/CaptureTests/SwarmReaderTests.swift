@@ -34,6 +34,22 @@ import Testing
     }
   }
 
+  @Test(
+    "a pending task is no longer retried if the scheduler has run since the update at second 5, and left its error",
+    arguments: [(1, 9, true), (7, 9, false), (1, 3, false)])
+  func finalSchedulerError(errorSecond: Int, nodeWriteSecond: Int, isFinal: Bool) throws {
+    let manager = try FakeManager()
+    func time(_ second: Int) -> JSON { .string("2026-01-01T00:00:0\(second)Z") }
+    for (path, second) in [("/services", 5), ("/nodes", nodeWriteSecond)] {
+      var object = try #require(manager.answers[path]?[0])
+      object[field: "UpdatedAt"] = time(second)
+      manager.answers[path] = [object]
+    }
+    let status: JSON = ["State": "pending", "Err": "no suitable node", "Timestamp": time(errorSecond)]
+    manager.answers["/tasks"] = [["ServiceID": "s1", "Slot": 1, "DesiredState": "running", "Status": status]]
+    #expect(try manager.capture().tasks[0]["FinalSchedulerError"] == (isFinal ? "no suitable node" : .null))
+  }
+
   @Test("a service that crashes between any two requests is captured, with its last failure") func crashLoop() throws {
     let manager = try FakeManager()
     var count: Int64 = 0

@@ -124,7 +124,8 @@ extension CaptureSchema {
   /// A task's spec may be an earlier one, and its error may quote a command or a mount's options, so both are left out.
   private static let task: CaptureSchema = [
     "ID": .text, "CreatedAt": .text, "ServiceID": .text, "Slot": .number, "NodeID": .text, "DesiredState": .text,
-    "JobIteration": version, "Spec": ["ContainerSpec": ["Image": .text]], "OutdatedFields": texts,
+    "JobIteration": version, "Spec": ["ContainerSpec": ["Image": .text]],
+    "OutdatedFields": texts, "FinalSchedulerError": .text,
     "Status": ["Timestamp": .text, "State": .text, "ContainerStatus": ["ExitCode": .number]],
   ]
 

@@ -47,3 +47,11 @@ public struct CapturedSwarm: Sendable, Equatable {
     }
   }
 }
+
+extension CapturedSwarm {
+  /// Returns when a service last got a spec. The progress of an update also moves `UpdatedAt`, whereas each new spec
+  /// resets `UpdateStatus`.
+  package static func lastWrite(ofService service: JSON) -> Timestamp? {
+    (service["UpdateStatus"]["StartedAt"].string ?? service["UpdatedAt"].string).flatMap { Timestamp(rfc3339: $0) }
+  }
+}

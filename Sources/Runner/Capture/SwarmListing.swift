@@ -1,4 +1,3 @@
-import DockerCLI
 import EngineTypes
 import SimBase
 
@@ -56,21 +55,6 @@ struct SwarmListing {
       if wanted.contains(where: { $0["Status"]["State"] == "running" }) { return wanted }
       let ended = history.filter { $0["DesiredState"] == "shutdown" }
       return wanted + ended.sorted { $0["CreatedAt"].text < $1["CreatedAt"].text }.suffix(1)
-    }
-  }
-
-  /// Gives each task with an earlier spec the names of the fields in which it differs from its service's template.
-  func addingOutdatedFields(to tasks: [JSON]) -> [JSON] {
-    let templates = SortedMap(services.map { ($0["ID"].text, $0["Spec"]["TaskTemplate"]) })
-    let fields: [String] = [
-      "ContainerSpec", "ForceUpdate", "LogDriver", "Networks", "Placement", "Resources", "RestartPolicy",
-    ]
-    return tasks.map { task in
-      let template: JSON = templates[task["ServiceID"].text] ?? .null
-      let outdated: [String] = fields.filter { task["Spec"][$0] != template[$0] }
-      var result: JSON = task
-      if !outdated.isEmpty { result[field: "OutdatedFields"] = .array(outdated.map(JSON.string)) }
-      return result
     }
   }
 

@@ -39,7 +39,7 @@ package struct SwarmReader {
       "minAPIVersion": (try? JSON.parse(version.body))?["MinAPIVersion"] ?? .null,
       "blindSpots": .array(blindSpots.map(JSON.string)), "swarm": info["Swarm"]["Cluster"],
       "nodes": .array(listing.nodes), "services": .array(listing.services),
-      "tasks": .array(listing.addingOutdatedFields(to: listing.currentTasks)),
+      "tasks": .array(listing.currentTasks.map(TaskAnnotator(listing).annotate)),
       "networks": .array(listing.networks), "secrets": .array(listing.secrets), "configs": .array(listing.configs),
       "images": .array(images),
     ]

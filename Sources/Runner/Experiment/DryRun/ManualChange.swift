@@ -1,3 +1,4 @@
+import Capture
 import EngineTypes
 import SimBase
 
@@ -22,7 +23,7 @@ struct ManualChange {
       guard change.kind == "service", !change.fields.isEmpty,
         let service = services.first(where: { $0["Spec"]["Name"].string == change.name })
       else { return nil }
-      if let deployed, let written = lastWrite(of: service), written > deployed,
+      if let deployed, let written = CapturedSwarm.lastWrite(ofService: service), written > deployed,
         let created = creation(of: service), written - created > pauseLimits.lowerBound
       {
         let evidence = "the service was changed after the rest of its stack"
@@ -53,13 +54,8 @@ struct ManualChange {
     service["CreatedAt"].string.flatMap { Timestamp(rfc3339: $0) }
   }
 
-  /// The progress of an update also moves `UpdatedAt`, whereas each new spec resets `UpdateStatus`.
-  private static func lastWrite(of service: JSON) -> Timestamp? {
-    (service["UpdateStatus"]["StartedAt"].string ?? service["UpdatedAt"].string).flatMap { Timestamp(rfc3339: $0) }
-  }
-
   private static func endOfLastDeployment(of services: [JSON]) -> Timestamp? {
-    let writes = services.compactMap(lastWrite).sorted()
+    let writes = services.compactMap(CapturedSwarm.lastWrite).sorted()
     let creations = services.compactMap(creation).sorted()
     let pauses = [writes, creations].flatMap { times in zip(times, times.dropFirst()).map { $1 - $0 } }.sorted()
     if pauses.isEmpty { return nil }

@@ -1,5 +1,6 @@
 import Engine
 import EngineTypes
+import OSSupport
 import SimBase
 import SwarmModel
 
@@ -14,6 +15,8 @@ struct CapturedService: Sendable {
     let image: String
     /// The fields of the service's task template that have changed since the task was created.
     let outdatedFields: [String]
+    /// The error of a pending task that the scheduler no longer retries; nil for any other task.
+    let finalSchedulerError: String?
 
     var isWanted: Bool { desiredState <= .complete && !state.isTerminal }
     var isRunning: Bool { isWanted && state == .running }
@@ -104,7 +107,8 @@ extension CapturedService.Task {
       slot: object["Slot"].int ?? 0, node: object["NodeID"].string.flatMap { $0.isEmpty ? nil : $0 },
       state: state(object["Status"]["State"]), desiredState: state(object["DesiredState"]),
       image: object["Spec"]["ContainerSpec"]["Image"].string ?? serviceImage,
-      outdatedFields: object["OutdatedFields"].strings)
+      outdatedFields: object["OutdatedFields"].strings,
+      finalSchedulerError: object["FinalSchedulerError"].string?.printable)
   }
 
   /// Of the tasks of a slot, the one with the highest rank is restored.

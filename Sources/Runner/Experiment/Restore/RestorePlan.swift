@@ -147,6 +147,9 @@ struct RestorePlan: Sendable {
       lines.append(
         "its tasks were failing; here they exit with 1 until its image, command, configs or variables change")
     }
+    if service.tasks.contains(where: { $0.finalSchedulerError != nil }) {
+      lines.append("its pending tasks from before its last update are assumed to stay pending, even if a node fits")
+    }
     if service.isJob, !service.hasEndingTasks { lines.append("the job was running; here it does not end") }
     for mount in service.container["Mounts"].array ?? [] {
       let driver = mount["VolumeOptions"]["DriverConfig"]

@@ -66,6 +66,7 @@ extension SwarmRestorer {
         "Slot": .int(task.slot), "NodeID": task.node.flatMap { ids[$0] }.map(JSON.string) ?? .null,
         "State": .string(task.state.apiName), "DesiredState": .string(task.desiredState.apiName),
         "Image": .string(task.image), "OutdatedFields": .array(task.outdatedFields.map(JSON.string)),
+        "FinalSchedulerError": task.finalSchedulerError.map(JSON.string) ?? .null,
       ]
     }
     body[field: RestoredServiceState.key] = [

@@ -44,7 +44,7 @@ extension Allocator {
     if isReady {
       if task.status.state >= .pending { return }
       // Swarmkit does not copy the service's endpoint on this path either.
-      task.status = TaskStatus(state: .pending, message: Allocator.allocatedMessage, at: tx.now)
+      task.markAllocated(at: tx.now)
       tx.put(task, by: .allocator)
       return
     }
@@ -124,7 +124,7 @@ extension Allocator {
       return error
     }
     if task.status.state < .pending {
-      task.status = TaskStatus(state: .pending, message: Allocator.allocatedMessage, at: tx.now)
+      task.markAllocated(at: tx.now)
     }
     if !task.hasSameAllocation(as: stored) { tx.put(task, by: .allocator) }
     return nil
@@ -191,5 +191,14 @@ extension TaskAllocationQueue.QueuedTask {
     var entry = self
     entry.reason = reason
     return entry
+  }
+}
+
+extension SwarmTask {
+  /// Makes the task pending. One from a captured swarm keeps the error that the real scheduler gave it.
+  fileprivate mutating func markAllocated(at now: Instant) {
+    let error = status.error
+    status = TaskStatus(state: .pending, message: Allocator.allocatedMessage, at: now)
+    status.error = error
   }
 }

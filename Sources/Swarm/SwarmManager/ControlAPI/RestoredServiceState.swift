@@ -82,6 +82,11 @@ public struct RestoredServiceState: Sendable, Equatable {
         task.serviceSpec = Shared(earlier)
         task.specVersion = 0
       }
+      if let error = entry["FinalSchedulerError"].string {
+        // The scheduler tries a task of an earlier version once, and every node is paused by now.
+        task.specVersion = 0
+        task.status.error = error
+      }
       tx.put(task, by: .controlAPI)
     }
   }
