@@ -38,12 +38,15 @@ import Testing
 
   /// Plans a command on a capture of the lab, or on the lab itself.
   private func plan(
-    _ command: String, stack: String = stack, onLab: Bool = false, registry: PlannedDockerCommand.RegistryLookup? = nil
+    _ command: String, stack: String = stack, onLab: Bool = false, capture: TestCapture? = nil,
+    registry: PlannedDockerCommand.RegistryLookup? = nil
   ) throws -> ExperimentReport {
     let simulation = try Self.lab.get()
     let lab = try DryRunSource(named: "lab") { InProcessBackend(continuing: simulation) }
     var files = RecordedExperimentInput()
-    files.files = ["/s.yml": Array(stack.utf8), "/swarm.json": lab.swarm.bytes]
+    files.files = [
+      "/s.yml": Array(stack.utf8), "/swarm.json": capture.map { Array($0.document.text.utf8) } ?? lab.swarm.bytes,
+    ]
     let input = ExperimentInputReader(files)
     var source = onLab ? lab : try DryRunSource(file: "swarm.json", reading: input)
     source.registry = registry
@@ -67,6 +70,17 @@ import Testing
     #expect(report.text.contains("s_db: volume s_data stays on worker1"))
     #expect(report.text.contains("max replicas per node"))
     #expect(report.verdict == .failed)
+  }
+
+  @Test("during a stuck start-first update, a plan follows the running task and not its pending replacement")
+  func stuckUpdate() throws {
+    var capture = TestCapture()
+    capture.addService(
+      "web", tasks: ["1 a - - acme/app:0 ContainerSpec", "1 - pending"],
+      template: ["Placement": ["MaxReplicas": 1, "Constraints": ["node.hostname==a"]]],
+      ["Spec": ["UpdateConfig": ["Order": "start-first"]], "UpdateStatus": ["State": "updating"]])
+    #expect(taskChanges(in: try plan("node update --availability drain a", capture: capture)) == ["web unplaced 1"])
+    #expect(taskChanges(in: try plan("node update --availability drain b", capture: capture)) == [])
   }
 
   @Test("a deployment undoes a manual change, and no format shows an old or a new value", arguments: [false, true])

@@ -3,6 +3,8 @@ import EngineTypes
 import SimBase
 import Testing
 
+@testable import Experiment
+
 /// Updates that were unfinished when their swarm was captured.
 @Suite struct RestoredUpdateTests {
   private var capture = TestCapture()
@@ -64,6 +66,15 @@ import Testing
     try swarm.docker("service update -d --force web")
     try swarm.pass(.minutes(2))
     #expect(try swarm.tasks(of: "web").count { $0.hasSuffix("running") } == 1)
+  }
+
+  @Test("an experiment does not blame its fault for an update that was already stuck or paused")
+  mutating func experiment() throws {
+    addServiceWithUnmetConstraint()
+    capture.addService("api", tasks: ["1 a - - - ContainerSpec", "2 b"], ["UpdateStatus": ["State": "paused"]])
+    let report = try capture.experiment().run(only: "kill a task of api")
+    #expect(report.text.includes("web: its update waits for a pending task"))
+    #expect(!report.text.includes("The update of"))
   }
 
   @Test("a paused update that changed no image still has tasks to replace")

@@ -1,11 +1,13 @@
 import EngineTypes
 import SimBase
+import SwarmManager
 import World
 
 /// Detects problems with rolling updates.
 extension OutageAnalyzer {
   func detectUpdateProblem(_ service: Measurement) -> ExperimentFinding? {
-    guard let after else { return nil }
+    // An update that was already paused or stuck in the captured swarm is no result of the scenario.
+    guard let after, settings(of: service).updateMessage != RestoredServiceState.updateMessage else { return nil }
     let state = settings(of: service).updateState
     if state == "paused" || state.hasPrefix("rollback") {
       let error = after.lastError(of: service.name) ?? settings(of: service).updateMessage
