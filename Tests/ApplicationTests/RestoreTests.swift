@@ -92,6 +92,21 @@ import Testing
     #expect(try swarm.tasks(of: "stuck").filter { $0.hasSuffix("shutdown") } == ["1 a shutdown"])
   }
 
+  @Test(
+    "a failing service recovers after a change that may be its remedy, and not after a mere restart",
+    arguments: [("--mount-rm /data", true), ("--limit-memory 1G", true), ("--force", false)])
+  mutating func remedies(flags: String, recovers: Bool) throws {
+    capture.addService(
+      "broken", tasks: ["1 a rejected shutdown"],
+      template: [
+        "ContainerSpec": ["Mounts": [["Type": "bind", "Source": "/srv/none", "Target": "/data"]]],
+        "Resources": ["Limits": ["MemoryBytes": 500_000_000]], "RestartPolicy": ["Condition": "none"],
+      ])
+    let swarm = try RestoredTestSwarm(capture)
+    try swarm.docker("service update -d \(flags) broken")
+    #expect(try swarm.tasks(of: "broken").contains { $0.hasSuffix("running") } == recovers)
+  }
+
   @Test("what ran there runs here, without its command, registry, plugins or files")
   mutating func standIns() throws {
     capture.addNode(

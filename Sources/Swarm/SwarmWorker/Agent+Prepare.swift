@@ -82,9 +82,11 @@ extension Agent {
       }
       var containerSpec = makeEngineContainerSpec(for: task, expandedSpec: spec)
       if let captured = engine.config.captured?.value, let written = task.spec.container {
+        let memoryLimit: Int64 = task.spec.resources?.limits?.memoryBytes ?? 0
+        let sources: [String] = written.mounts.map(\.source) + written.secrets.map(\.secretName)
         let outcome = captured.outcome(
           ofService: task.serviceSpec.value.name, image: written.image, commandLine: written.command + written.args,
-          configs: written.configs.map(\.configName), variables: written.env)
+          configs: written.configs.map(\.configName), settings: written.env + sources + [String(memoryLimit)])
         engine.adaptToCapturedSwarm(&containerSpec, outcome: outcome, isRestored: task.isRestored)
       }
       let container = try engine.createContainer(containerSpec, at: now, into: &notices)

@@ -30,15 +30,16 @@ public struct CapturedEnvironment: Sendable, Equatable {
     public let commandLine: [String]
     /// The names of the configs.
     public let configs: [String]
-    /// The variables, which are recorded only for a failure, since changing one may be its remedy.
-    public let variables: [String]
+    /// The variables, mount sources, secrets' names and memory limit. They are recorded only for a failure, since
+    /// changing one may be its remedy.
+    public let settings: [String]
     public let outcome: Outcome
 
-    public init(image: String, commandLine: [String], configs: [String], variables: [String], outcome: Outcome) {
+    public init(image: String, commandLine: [String], configs: [String], settings: [String], outcome: Outcome) {
       self.image = image
       self.commandLine = commandLine
       self.configs = configs
-      self.variables = outcome == .fails ? variables : []
+      self.settings = outcome == .fails ? settings.sorted() : []
       self.outcome = outcome
     }
   }
@@ -65,11 +66,11 @@ public struct CapturedEnvironment: Sendable, Equatable {
 
   /// Returns what a service's task with these settings did in the real swarm; nil if no such task was seen.
   public func outcome(
-    ofService service: String, image: String, commandLine: [String], configs: [String], variables: [String]
+    ofService service: String, image: String, commandLine: [String], configs: [String], settings: [String]
   ) -> Outcome? {
     let known = programs[service] ?? []
     let same = known.first {
-      $0 == Program(image: image, commandLine: commandLine, configs: configs, variables: variables, outcome: $0.outcome)
+      $0 == Program(image: image, commandLine: commandLine, configs: configs, settings: settings, outcome: $0.outcome)
     }
     // The next version of a migration or a backup ends too.
     return (same ?? known.first { $0.outcome == .completes && $0.commandLine == commandLine })?.outcome
@@ -97,7 +98,7 @@ extension CapturedEnvironment {
       programs[field.key] = (field.value.array ?? []).map {
         Program(
           image: $0["image"].string ?? "", commandLine: strings($0["command"]), configs: strings($0["configs"]),
-          variables: strings($0["variables"]),
+          settings: strings($0["settings"]),
           outcome: Outcome(rawValue: $0["outcome"].string ?? "") ?? .runs)
       }
     }
@@ -114,7 +115,7 @@ extension CapturedEnvironment {
       [
         "image": .string(program.image), "command": .array(program.commandLine.map(JSON.string)),
         "configs": .array(program.configs.map(JSON.string)),
-        "variables": .array(program.variables.map(JSON.string)), "outcome": .string(program.outcome.rawValue),
+        "settings": .array(program.settings.map(JSON.string)), "outcome": .string(program.outcome.rawValue),
       ]
     }
     return [

@@ -64,7 +64,7 @@ struct CapturedService: Sendable {
       CapturedEnvironment.Program(
         image: image, commandLine: container["Command"].strings + container["Args"].strings,
         configs: (container["Configs"].array ?? []).compactMap { $0["ConfigName"].string },
-        variables: container["Env"].strings, outcome: outcome(of: all.filter { $0.image == image }))
+        settings: settingsThatMayFail, outcome: outcome(of: all.filter { $0.image == image }))
     }
   }
 
@@ -85,6 +85,14 @@ struct CapturedService: Sendable {
   }
   /// Whether some of its tasks end soon after they start.
   var hasEndingTasks: Bool { programs.contains { $0.outcome != .runs && $0.image == image } }
+
+  /// The value of `CapturedEnvironment.Program.settings`.
+  private var settingsThatMayFail: [String] {
+    let mounts: [String] = (container["Mounts"].array ?? []).map { $0["Source"].string ?? "" }
+    let secrets: [String] = (container["Secrets"].array ?? []).compactMap { $0["SecretName"].string }
+    let memoryLimit: Int64 = template["Resources"]["Limits"]["MemoryBytes"].int ?? 0
+    return container["Env"].strings + mounts + secrets + [String(memoryLimit)]
+  }
 
   private func slotKey(of task: Task) -> String { isGlobal ? task.node ?? "" : String(task.slot) }
 

@@ -145,7 +145,8 @@ struct RestorePlan: Sendable {
     }
     if service.programs.contains(where: { $0.outcome == .fails && $0.image == service.image }) {
       lines.append(
-        "its tasks were failing; here they exit with 1 until its image, command, configs or variables change")
+        "its tasks were failing; here they exit with 1 until its image, command, configs, secrets, variables, "
+          + "mounts or memory limit change")
     }
     if service.tasks.contains(where: { $0.finalSchedulerError != nil }) {
       lines.append("its pending tasks from before its last update are assumed to stay pending, even if a node fits")
