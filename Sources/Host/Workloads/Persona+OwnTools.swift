@@ -29,7 +29,10 @@ extension Persona {
 
   static func isFiniteAction(_ commandLine: [String]) -> Bool {
     let tool = LocallyBuiltImage.baseName(commandLine.first ?? "")
-    let action = commandLine.dropFirst().first ?? ""
+    let arguments = commandLine.dropFirst()
+    // Maven and Gradle run several goals in turn, and the last one may start the application.
+    let lastGoal = ["gradle", "mvn"].contains(tool) ? arguments.last { !$0.hasPrefix("-") } : nil
+    let action = lastGoal ?? arguments.first ?? ""
     return ImageTools.finiteTools.contains(tool) || ImageTools.finiteActions.contains(action)
       || ImageTools.finiteActionsByTool[tool]?.contains(action) == true
   }

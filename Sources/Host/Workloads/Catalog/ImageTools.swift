@@ -32,7 +32,7 @@ enum ImageTools {
     "list", "ls", "test", "version",
   ]
 
-  /// Further such first arguments, by tool.
+  /// Further such arguments, by tool.
   static let finiteActionsByTool: SortedMap<String, Set<String>> = [
     "cargo": ["check", "clippy", "fetch", "fmt", "new"],
     "composer": ["create-project", "dump-autoload", "require", "update"],
