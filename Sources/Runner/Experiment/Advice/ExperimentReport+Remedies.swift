@@ -16,10 +16,13 @@ extension ExperimentReport {
     for (rank, index) in candidates.sorted(by: { causes[$1].finding.harm < causes[$0].finding.harm }).enumerated() {
       let finding = causes[index].finding
       let section = sections[causes[index].sectionIndex]
+      let description = section.plan.application[finding.service]
       if section.plan.isReal {
         causes[index].trial = .notTried(reason: "remedies are tried only in the simulator.")
       } else if section.plan.application.facts[finding.service]?.service.isCaptured == true {
         causes[index].trial = .notTried(reason: "a remedy changes a stack file; give the service's file with -c.")
+      } else if finding.change.addsReplica, description.state == .data, description.storage != .shared {
+        causes[index].trial = .splitsData
       } else if rank >= Self.trialLimit {
         causes[index].trial = .notTried(reason: "only the \(Self.trialLimit) worst findings are.")
       } else if let setup = try? RemedyTrial.Setup(
@@ -74,17 +77,18 @@ extension ExperimentReport {
   package func overrideFile(checkedWith simulate: PlanSimulator) -> String {
     let plan = plans[0]
     let stack = plan.spec.stacks[0].name
-    let helpful = causes.filter { $0.trial?.hasHelped == true && $0.variant == plan.spec.variant }
+    let listed = causes.filter { $0.trial?.belongsInOverrideFile == true && $0.variant == plan.spec.variant }
+    let helpful = listed.filter { $0.trial?.hasHelped == true }
     var accepted: [ExperimentFinding] = []
     var notes: [String] = []
     var file = plan.emptyOverrideFile(forStack: stack)
-    for cause in helpful.sorted(by: { $1.finding.harm < $0.finding.harm }) {
+    for cause in listed.sorted(by: { $1.finding.harm < $0.finding.harm }) {
       guard let service = plan.application.facts[cause.finding.service]?.service else { continue }
       var alone = plan.emptyOverrideFile(forStack: service.stackName)
       alone.add(cause.finding.change, toService: service.shortName)
       let obstacle =
         if service.stackName != stack {
-          "It belongs to the stack \(service.stackName)."
+          "It belongs to the stack \(service.stackName)." + (cause.finding.change.manualStep.map { " " + $0 } ?? "")
         } else {
           cause.finding.change.manualStep
             ?? plan.rollingUpdateFailure(afterApplying: accepted + [cause.finding], simulate: simulate)

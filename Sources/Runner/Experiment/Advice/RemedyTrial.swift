@@ -10,6 +10,8 @@ enum RemedyTrial {
   case helped(before: UserFacingImpact, after: UserFacingImpact, withSecondReplica: Bool)
   case didNotHelp(reason: String)
   case notTried(reason: String)
+  /// The remedy adds a replica with data of its own. A trial would take that replica's answers for good ones.
+  case splitsData
 
   /// The maximum number of seeds on which a remedy is tested. The seeds on which the problem did the most harm are
   /// chosen.
@@ -56,7 +58,7 @@ enum RemedyTrial {
     if let remaining {
       self = .didNotHelp(reason: remaining.evidence)
     } else if Self.isImprovement(from: before, to: after, for: finding) {
-      let addsReplica = finding.kind != .singleReplica && !finding.change.settings["deploy"]["replicas"].isNull
+      let addsReplica = finding.kind != .singleReplica && finding.change.addsReplica
       self = .helped(before: before, after: after, withSecondReplica: addsReplica)
     } else {
       self = .didNotHelp(reason: "\(before.shortText) before, and \(after.shortText) after.")
@@ -78,6 +80,9 @@ enum RemedyTrial {
 
   var hasHelped: Bool { if case .helped = self { true } else { false } }
 
+  /// Whether the override file mentions the remedy, if only as a comment.
+  var belongsInOverrideFile: Bool { if case .splitsData = self { true } else { hasHelped } }
+
   var text: String {
     switch self {
     case .helped(let before, let after, _) where before.losesData && !after.losesData:
@@ -87,6 +92,7 @@ enum RemedyTrial {
         + "\(before.shortText) before, \(after.shortText) after."
     case .didNotHelp(let reason): "The usual remedy did not help in a trial: \(reason)"
     case .notTried(let reason): "Not tried: \(reason)"
+    case .splitsData: "Not tried: as the stack is, a second replica would not have the data of the first."
     }
   }
 }

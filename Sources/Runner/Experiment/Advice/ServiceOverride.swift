@@ -27,6 +27,10 @@ struct ServiceOverride: Sendable, Archivable {
   }
 
   var isEmpty: Bool { settings.isNull }
+  var addsReplica: Bool { !settings["deploy"]["replicas"].isNull }
+
+  /// Puts a step before any that the change already needs.
+  mutating func require(_ step: String) { manualStep = step + (manualStep.map { " " + $0 } ?? "") }
 
   mutating func archive(_ a: inout Archive) {
     var text = settings.text

@@ -19,7 +19,7 @@ extension OutageAnalyzer {
     }
     return makeFinding(
       .singleReplica, for: service, evidence: evidence,
-      remedy: "Set `deploy.replicas: 2` or more, if the program can run twice.",
+      remedyWithSecondTask: "Set `deploy.replicas: 2` or more",
       change: ServiceOverride(["deploy": ["replicas": 2]], movesTasks: true))
   }
 
@@ -35,18 +35,18 @@ extension OutageAnalyzer {
       let preference: JSON = ["spread": .string("node.labels.\(key)")]
       return makeFinding(
         .replicasTogether, for: service, evidence: evidence,
-        remedy: "Add `deploy.placement.preferences: [{spread: node.labels.\(key)}]`.",
+        remedyWithSecondTask: "Add `deploy.placement.preferences: [{spread: node.labels.\(key)}]`",
         change: ServiceOverride(["deploy": ["placement": ["preferences": [preference]]]], movesTasks: true))
     }
     if nodes.count > 1 {
       return makeFinding(
         .replicasTogether, for: service, evidence: evidence,
-        remedy:
-          "Run more than \(impact.lostNodes.count) replicas, if it must survive the loss of so many nodes at once.")
+        remedyWithSecondTask:
+          "To survive the loss of so many nodes at once, run more than \(impact.lostNodes.count) replicas")
     }
     return makeFinding(
       .replicasTogether, for: service, evidence: evidence,
-      remedy: "Set `deploy.placement.max_replicas_per_node`, below the number of replicas.",
+      remedyWithSecondTask: "Set `deploy.placement.max_replicas_per_node`, below the number of replicas",
       change: ServiceOverride(
         ["deploy": ["placement": ["max_replicas_per_node": .int(Int64(replicas - 1))]]], movesTasks: true))
   }

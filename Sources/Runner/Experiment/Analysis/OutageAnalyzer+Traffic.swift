@@ -76,14 +76,17 @@ extension OutageAnalyzer {
       if early > 0, !entryPoints.contains(probe.displayName) { entryPoints.append(probe.displayName) }
     }
     if count == 0 || plan.application[service.name].isSingleWriter { return nil }
-    var found = makeFinding(
-      .earlyTraffic, for: service,
-      evidence:
-        "\(count) \(count == 1 ? "request was" : "requests were") sent to a new task of \(service.name) before its server listened.",
-      remedy: "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed.",
-      // With one replica there is no other task to take the requests meanwhile.
-      change: healthCheckOverride(
-        for: service, addingReplica: steady.replicas[service.name] == 1 && stackEntry(of: service)?.isGlobal == false))
+    let requests = count == 1 ? "1 request was" : "\(count) requests were"
+    let evidence = "\(requests) sent to a new task of \(service.name) before its server listened."
+    let remedy = "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed."
+    // With one replica there is no other task to take the requests meanwhile.
+    let addsReplica = steady.replicas[service.name] == 1 && stackEntry(of: service)?.isGlobal == false
+    let change = healthCheckOverride(for: service, addingReplica: addsReplica)
+    var found = makeFinding(.earlyTraffic, for: service, evidence: evidence, remedy: remedy, change: change)
+    if change.addsReplica, let risk = plan.application.riskOfSecondTask(of: service.name) {
+      found.remedy += " Add a replica with it only if \(risk.condition)."
+      found.change.require(risk.manualStep(for: service.name))
+    }
     found.harm = UserFacingImpact(entryPoints: entryPoints, outage: times.length, isPartial: true)
     return found
   }
@@ -128,8 +131,8 @@ extension OutageAnalyzer {
   func detectMovedHostPort(_ service: Measurement, servicesWithClosedHostPort: [String]) -> ExperimentFinding? {
     guard servicesWithClosedHostPort.contains(service.name), !service.endsShort, haveRunningTasksChanged(of: service)
     else { return nil }
-    let orGlobal =
-      plan.application[service.name].isSingleWriter ? "" : ", or run the service with `deploy.mode: global`"
+    let isSafeOnEachNode = plan.application.riskOfSecondTask(of: service.name) == nil
+    let orGlobal = isSafeOnEachNode ? ", or run the service with `deploy.mode: global`" : ""
     return makeFinding(
       .hostPortMoved, for: service,
       evidence: "\(service.name) publishes a port in host mode, and moved to a node that its clients do not ask.",

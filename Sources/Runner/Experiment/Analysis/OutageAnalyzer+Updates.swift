@@ -65,11 +65,13 @@ extension OutageAnalyzer {
     if stackEntry(of: service)?.hasHostModePort == true {
       return makeFinding(
         .updateStopsFirst, for: service, evidence: evidence,
-        remedy: "A host-mode port must be free before a new task can take it. Run the service on several nodes.")
+        remedyWithSecondTask:
+          "A host-mode port must be free before a new task can take it. Run the service on several nodes")
     }
     return makeFinding(
       .updateStopsFirst, for: service, evidence: evidence,
-      remedy: "Set `deploy.update_config.order: start-first`, or update fewer replicas at a time than there are.",
+      remedyWithSecondTask:
+        "Set `deploy.update_config.order: start-first`, or update fewer replicas at a time than there are",
       change: ServiceOverride(["deploy": ["update_config": ["order": "start-first"]]]))
   }
 }

@@ -82,6 +82,20 @@ struct OutageAnalyzer {
     ExperimentFinding(kind: kind, service: service.name, evidence: evidence, remedy: remedy, change: change)
   }
 
+  /// Returns a finding whose remedy runs one more task at a time, or puts tasks on more nodes. Unless that is known to
+  /// be safe, the remedy states its condition, and the change is left to the user. `remedy` has no full stop.
+  func makeFinding(
+    _ kind: ExperimentFinding.Kind, for service: Measurement, evidence: String, remedyWithSecondTask remedy: String,
+    change: ServiceOverride = ServiceOverride()
+  ) -> ExperimentFinding {
+    var found = makeFinding(kind, for: service, evidence: evidence, remedy: remedy + ".", change: change)
+    guard let risk = plan.application.riskOfSecondTask(of: service.name) else { return found }
+    found.remedy = "\(remedy), if \(risk.condition)."
+    if case .localMount = risk { found.remedy += " " + risk.explanation }
+    found.change.require(risk.manualStep(for: service.name))
+    return found
+  }
+
   private var lostQuorum: ExperimentFinding {
     let count = plan.cluster.managers
     let lost = plan.cluster.nodes.filter { $0.isManager && ($0.isDown || impact.lostNodes.contains($0.name)) }

@@ -105,7 +105,7 @@ extension ServiceDescription {
       appendYAMLLine(key: .paths, value: ExperimentPlan.yamlFlowList(paths))
       appendYAMLLine(key: .storage, value: storage.rawValue)
     }
-    appendYAMLLine(key: .writers, value: isSingleWriter ? "one" : "many")
+    appendYAMLLine(key: .writers, value: writers.rawValue)
     if !members.isEmpty {
       appendYAMLLine(key: .members, value: ExperimentPlan.yamlFlowList(members))
       appendYAMLLine(key: .quorum, value: String(quorum))

@@ -24,6 +24,7 @@ struct ApplicationDescription: Sendable {
     for name in spec.ignoredServices { ignored.append(try resolveServiceName(name, errorPrefix: "--ignore")) }
     for proxy in all where proxy.known.role == .proxy { addRoutes(of: proxy, among: all, reading: input) }
     for member in all { inferClusterMembers(of: member, among: all, taskCount: taskCount) }
+    for fact in all { inferSeveralWriters(of: fact, taskCount: taskCount(fact.service)) }
     try applyCorrections(
       spec.corrections, forKeys: ServiceDescription.YAMLKey.allCases.filter { ![.needs, .calls].contains($0) })
     try propagateClusterMembership(from: spec.corrections, taskCount: taskCount)
@@ -92,7 +93,20 @@ struct ApplicationDescription: Sendable {
     }
     services[existing: proxy.service.name].evidence[.role] = "nginx without a configuration serves files"
     services[existing: proxy.service.name].role = .app
-    services[existing: proxy.service.name].isSingleWriter = false
+    if self[proxy.service.name].isSingleWriter { services[existing: proxy.service.name].writers = .unknown }
+  }
+
+  /// Looks for evidence that a service that is no single writer can run twice.
+  private mutating func inferSeveralWriters(of facts: CatalogedService, taskCount: Int) {
+    services.update(facts.service.name) { description in
+      if description.isSingleWriter { return }
+      // The catalogue's data folder may be unmounted, and then each task has its own.
+      let isCatalogued = facts.isKnownToRunTwice && (facts.known.state != .data || description.state == .data)
+      var evidence = isCatalogued ? facts.reason : nil
+      if taskCount > 1, evidence == nil { evidence = "it already runs several times" }
+      description.writers = evidence == nil ? .unknown : .many
+      description.evidence[.writers] = evidence
+    }
   }
 
   // MARK: Clustered stores

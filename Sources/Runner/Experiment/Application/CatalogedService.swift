@@ -10,6 +10,8 @@ struct CatalogedService: Sendable {
   let known: ImageCatalog.Entry
   /// The reason why the image catalogue's entry matches this service; nil if the service is not in the catalogue.
   let reason: String?
+  /// Whether the catalogue knows that the service's own image can run twice. A name or a base image does not show that.
+  private(set) var isKnownToRunTwice: Bool = false
 
   /// Patterns for the container folders that never hold application state, even if they are on a writable mount.
   private static let statelessFolders: [String] = [
@@ -37,6 +39,7 @@ struct CatalogedService: Sendable {
     } else if let ownEntry {
       known = ownEntry
       reason = "its image"
+      isKnownToRunTwice = ownEntry.isSingleWriter.map { !$0 } ?? (ownEntry.state == .stateless)
     } else if let baseEntry, let builtImage {
       known = baseEntry
       reason = "\(builtImage.dockerfile) builds on \(builtImage.baseImage)"
@@ -64,10 +67,10 @@ struct CatalogedService: Sendable {
     let hasOneTask = service.replicas == 1 && !service.isGlobal
     let writtenMount = service.mounts.first { $0.isWritable && $0.type != "tmpfs" && !Self.isStateless($0) }
     if let isSingleWriter = known.isSingleWriter ?? (known.state == .data ? true : nil) {
-      description.isSingleWriter = isSingleWriter
+      description.writers = isSingleWriter ? .one : .unknown
       description.evidence[.writers] = reason
     } else if hasOneTask, let mount = stateMounts.first ?? (known.role == .proxy ? writtenMount : nil) {
-      description.isSingleWriter = true
+      description.writers = .one
       description.evidence[.writers] = "it has one replica, and can write to \(mount.target)"
     }
     return description
@@ -150,7 +153,9 @@ struct CatalogedService: Sendable {
 
   /// The volume or host folder that holds the service's state, worded for a report: `volume s_data` or `folder
   /// /srv/db`.
-  var stateLocation: String? {
-    stateMounts.first { !$0.source.isEmpty }.map { "\($0.type == "bind" ? "folder" : "volume") \($0.source)" }
+  var stateLocation: String? { stateMounts.first { !$0.source.isEmpty }.map(Self.location) }
+
+  static func location(of mount: StackService.Mount) -> String {
+    "\(mount.type == "bind" ? "folder" : "volume") \(mount.source)"
   }
 }

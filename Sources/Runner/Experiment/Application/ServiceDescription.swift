@@ -37,6 +37,15 @@ struct ServiceDescription: Sendable {
     case shared
   }
 
+  /// How many tasks of a service may run at once.
+  enum Writers: String, CaseIterable, Sendable {
+    /// Two tasks at once would split or corrupt the state, or do the same work twice.
+    case one
+    case many
+    /// There is no evidence either way. Running it twice is no finding, and `--fix` does not do so.
+    case unknown
+  }
+
   /// Another service that this one calls.
   struct Dependency: Sendable {
     let service: String
@@ -51,8 +60,7 @@ struct ServiceDescription: Sendable {
   /// The folders in the container that hold the state.
   var paths: [String] = []
   var storage: StateStorageScope = .task
-  /// Whether two tasks at once would split or corrupt the state, or do the same work twice.
-  var isSingleWriter: Bool = false
+  var writers: Writers = .unknown
   /// The services whose tasks form one clustered store, including this one. Empty if it is not clustered.
   var members: [String] = []
   /// The minimum number of member tasks that a clustered data store needs in order to serve requests.
@@ -63,6 +71,8 @@ struct ServiceDescription: Sendable {
   var isCritical: Bool = true
   /// For each property that does not have its default value, the reason why it was set.
   var evidence: SortedMap<YAMLKey, String> = [:]
+
+  var isSingleWriter: Bool { writers == .one }
 
   /// The services without which this one cannot answer.
   var needs: [String] { dependencies.filter(\.isNeeded).map(\.service) }

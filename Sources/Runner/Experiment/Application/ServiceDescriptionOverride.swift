@@ -42,7 +42,7 @@ struct ServiceDescriptionOverride: Sendable {
     case .state: given.state = try value.enumValue()
     case .paths: given.paths = try value.stringValues()
     case .storage: given.storage = try value.enumValue()
-    case .writers: given.isSingleWriter = try value.parseChoice([("one", true), ("many", false)])
+    case .writers: given.writers = try value.enumValue()
     case .members: given.members = try value.stringValues()
     case .quorum: given.quorum = try value.intValue(in: 1...1_000)
     case .startup: given.startup = try ExperimentFileParser.parseDuration(value)
@@ -72,7 +72,7 @@ struct ServiceDescriptionOverride: Sendable {
       case .state: description.state = given.state
       case .paths: description.paths = given.paths
       case .storage: description.storage = given.storage
-      case .writers: description.isSingleWriter = given.isSingleWriter
+      case .writers: description.writers = given.writers
       case .members: description.members = try given.members.map(fullName)
       case .quorum: description.quorum = given.quorum
       case .startup: description.startup = given.startup

@@ -107,7 +107,7 @@ extension RemedyTrial {
     case .helped(let before, let after, _):
       ["helped": true, "text": .string(text), "before": before.json, "after": after.json]
     case .didNotHelp: ["helped": false, "text": .string(text)]
-    case .notTried: ["helped": .null, "text": .string(text)]
+    case .notTried, .splitsData: ["helped": .null, "text": .string(text)]
     }
   }
 }
