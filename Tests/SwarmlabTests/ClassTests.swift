@@ -41,6 +41,20 @@ import Testing
     #expect(found == ["the file of one", "the file of two", "2"])
   }
 
+  @Test("the labs of a format 2 class open with their students' work intact") func format2LabsOpen() throws {
+    let found = try command.script(
+      """
+      mkdir -p "$SWARMLAB_HOME"; tar -xzf \(Command.repository)/Tests/SavedClasses/format-2-with-labs.tar.gz -C "$SWARMLAB_HOME"
+      swarmlab class status --csv | grep ',passed,' | cut -d, -f1-5
+      export SWARMLAB_HOME=$SWARMLAB_HOME/.classes/class/labs SWARMLAB_LAB=student1
+      trap 'swarmlab down >&2' EXIT
+      swarmlab up >&2; swarmlab clock advance 2m >&2
+      swarmlab exec manager1 docker config ls --format '{{.ID}} {{.Name}}'
+      """
+    ).lines
+    #expect(found == [#""Student one","lesson","first",passed,2"#, "kkny68t08anh78zbc2g625lmd lesson-one"])
+  }
+
   @Test("a class of format 1 opens with its links, students and results") func format1() throws {
     let found = try command.script(
       """
