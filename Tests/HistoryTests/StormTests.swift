@@ -54,13 +54,9 @@ import World
   /// - 1178: a service with a slot that counted without running.
   /// - 304, 991, and of all weathers 405, 1400, 1632: addresses given twice by a new leader, because what had them was
   ///   removed, or another asked for more, while it restored.
-  static var finders: [UInt64] {
-    #if DEBUG
-      [10, 206, 304, 545, 577, 854, 1178]
-    #else
-      [10, 81, 113, 114, 177, 204, 206, 243, 304, 311, 328, 410, 545, 577, 619, 854, 991, 1000, 1171, 1178, 1774]
-    #endif
-  }
+  static let finders: [UInt64] = [
+    10, 81, 113, 114, 177, 204, 206, 243, 304, 311, 328, 410, 545, 577, 619, 854, 991, 1000, 1171, 1178, 1774,
+  ]
 
   @Test("storms that once found a bug still pass", arguments: finders)
   func found(seed: UInt64) throws {
