@@ -1,13 +1,15 @@
 # `make` alone lists the targets.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-.PHONY: help setup quick build install uninstall dist test test-integration test-release test-all sweeps fmt lint lint-scripts \
+.PHONY: help setup quick build install uninstall dist test test-slow test-integration test-release test-all fmt lint lint-scripts \
   macos labs released real backend browser screenshots walk kills clients packages chaos fuzz replay golden \
   bench bench-build bench-storage bench-rewind bench-class history proto docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 SWARMLAB ?= .build/debug/swarmlab
-SWEEPS := HistoryTests.(Storm|Fork|Restart)Tests
+# The test targets of `make test`. All others belong to `make test-slow`.
+QUICK_TESTS := LabFilesTests SimulationTests SimBaseTests SimKernelTests YAMLTests ShellTests EngineTests WorkloadsTests \
+  DataplaneTests RaftTests AllocatorTests SchedulerTests OrchestratorTests DispatcherTests LeaderTests WorkerTests
 PREFIX ?= /usr/local
 # sh does not expand the tilde of PREFIX=~/.local.
 TARGET := $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
@@ -33,19 +35,19 @@ uninstall:  ## remove what `install` wrote; labs stay
 dist: build  ## write an archive, a .deb, a container image and checksums into dist/
 	@sh scripts/dist
 
-test:  ## lint, unit tests, transcripts, labs and released folders, on the quick build
-	@sh scripts/test --skip '$(SWEEPS)'
+test:  ## the simulator's unit tests, real swarms' transcripts and the corpus of shell lines, on the quick build
+	@SWARMLAB_TEST_TARGETS='$(QUICK_TESTS)' sh scripts/unit
+
+test-slow:  ## all other Swift tests, storms, labs, released folders and a short fuzz, on the quick build
+	@sh scripts/test-slow $(QUICK_TESTS)
 
 test-integration: quick  ## test the quick build with a browser, real engines, other people's clients, and kills
 	@sh scripts/test-integration
 
-test-release: macos sweeps labs released history chaos fuzz walk packages  ## long random tests, the optimised build and its packages
+test-release: labs released history chaos fuzz walk packages  ## long random tests, the optimised build and its packages
 	@$(MAKE) --no-print-directory kills SWARMLAB=$(OPTIMISED)
 
-test-all: lint-scripts test test-integration test-release  ## every suite
-
-sweeps:  ## the unit tests that go through many seeds
-	@sh scripts/unit --filter '$(SWEEPS)'
+test-all: lint lint-scripts test test-slow macos test-integration test-release  ## every suite
 
 fmt:  ## format the Swift sources
 	@swift format -i -r -p $(SWIFT_SOURCES)
@@ -53,7 +55,7 @@ fmt:  ## format the Swift sources
 lint:  ## lint the Swift sources
 	@swift format lint --strict -r -p $(SWIFT_SOURCES)
 
-lint-scripts:  ## lint shell, Python, JavaScript and the workflow
+lint-scripts:  ## lint shell, Python, JavaScript and the workflow, and check their types
 	@sh scripts/lint-scripts
 
 macos:  ## type-check the sources for macOS, on Linux

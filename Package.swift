@@ -4,11 +4,15 @@ import PackageDescription
 // A module's folder is `Sources/<Layer>/<Module>` (see ARCHITECTURE.md). It may import its dependencies and theirs, and
 // none of them is in a later layer: `TidyTests` checks that.
 
-/// The build folder, set by `make test` alone. Only there are warnings errors: a newer Swift's must not stop a user.
+/// The build folder, which is set when the tests are built. It must change no flag of the product's modules, or
+/// `make test` compiles again what `./swarmlab` has compiled.
 let testBuild: String? = Context.environment["SWARMLAB_TEST_BUILD"]
 
+/// Set by `.ci/run`. Elsewhere a warning is no error, because a newer Swift's warning must not stop a user.
+let warningsAreErrors: Bool = Context.environment["SWARMLAB_WARNINGS_ARE_ERRORS"] != nil
+
 let standard: [SwiftSetting] =
-  (testBuild != nil ? [.treatAllWarnings(as: .error)] : []) + [
+  (warningsAreErrors ? [.treatAllWarnings(as: .error)] : []) + [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("MemberImportVisibility"),
     // Generic machines (Raft, tables, queues) cross module borders; without this each call goes through a witness table.
@@ -148,7 +152,8 @@ let package = Package(
       path: "Sources/App/swarmlab", swiftSettings: standard,
       linkerSettings: [.unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))]),
 
-    support("Deadlines", []),
+    // SwiftPM warns of a pinned package that no target names.
+    support("Deadlines", [library("Atomics", "swift-atomics")]),
     support("LeaderRig", ["SwarmManager"]),
     support("Transcripts", []),
     tests("AddressesTests", ["Addresses"]),
@@ -185,8 +190,7 @@ let package = Package(
     tests("SimServersTests", ["SimServers"]),
     tests("SimulationTests", ["Simulation"]),
     tests("SwarmlabTests", ["Deadlines", "swarmlab"]),
-    // SwiftPM warns of a pinned package that no target names.
-    tests("TidyTests", [library("Atomics", "swift-atomics")]),
+    tests("TidyTests", []),
     tests("TimelineTests", ["Simulation"]),
     tests("WorkerTests", ["SwarmWorker"]),
     tests("WorkloadsTests", ["Workloads"]),
@@ -194,6 +198,11 @@ let package = Package(
   ],
   swiftLanguageModes: [.v6]
 )
+
+// SwiftPM compiles every test target, whatever the filter, and most tests cost more to compile than to run.
+if let wanted = Context.environment["SWARMLAB_TEST_TARGETS"]?.split(separator: " ") {
+  package.targets.removeAll { $0.isTest && !wanted.contains(Substring($0.name)) }
+}
 
 // SwiftPM rebuilds a target only when a direct dependency has changed, but compiled code also depends on the layout of the
 // types of indirect ones. So all are made direct; otherwise a build after `git pull` can crash.

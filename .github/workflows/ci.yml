@@ -46,4 +46,4 @@ jobs:
         with:
           name: swarmlab-macos
           path: dist/
-      - run: make test
+      - run: make test test-slow
