@@ -45,6 +45,21 @@ import Testing
       found == ["000", "swarmlab: the lab was rewound", "DELETE /services/web.", "200", "0", "000", "200", "0"])
   }
 
+  @Test func aRewindUndoesOneRequestOfAnSDKButAWholeDockerCommand() throws {
+    let found = try lines(
+      up: "--workers 0",
+      """
+      api() { curl -sf -o /dev/null --unix-socket "${DOCKER_HOST#unix://}" -H 'Content-Type: application/json' "$@"; }
+      api http://localhost/_ping
+      for name in a b c; do api http://localhost/configs/create -d "{\\"Name\\":\\"$name\\",\\"Data\\":\\"eA==\\"}"; done
+      quiet swarmlab clock rewind; docker config ls --format '{{.Name}}' | xargs
+      for cli in docker "swarmlab docker"; do
+        quiet $cli run -d nginx; quiet swarmlab clock rewind; docker ps -aq | wc -l
+      done
+      """)
+    #expect(found == ["a b", "0", "0"])
+  }
+
   @Test("a rewind reaches the exact instant, however old the lab is") func exact() throws {
     let found = try lines(
       """

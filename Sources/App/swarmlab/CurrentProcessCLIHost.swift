@@ -39,16 +39,15 @@ final class CurrentProcessCLIHost: CLIHost {
     return nil
   }
 
-  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] { try readFile(path, as: .archive) }
+
+  func readFile(_ path: String, as kind: InputKind) throws(HostFileError) -> [UInt8] {
     if let bytes = substitutes[path] { return bytes }
-    // A device or a pipe may never end.
-    let limit = Files.isRegularFile(path) ? Int.max : InputLimits.archiveBytes
-    let bytes: [UInt8]
-    do { bytes = try Files.read(path, stoppingAfter: limit) } catch {
+    let result: Result<[UInt8], InputKind.RefusalError>
+    do { result = try Files.readOrRefuse(path, as: kind) } catch {
       throw HostFileError(reason: CurrentProcessCLIHost.errorMessage(error))
     }
-    if bytes.count > limit { throw HostFileError(reason: "it is larger than the limit of \(limit >> 20) MiB") }
-    return bytes
+    return try result.mapError(HostFileError.init).get()
   }
 
   func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
@@ -120,6 +119,8 @@ final class CurrentProcessCLIHost: CLIHost {
       host: host ?? Self.defaultHost, credentials: credentials, verifying: verifying,
       observer: host.map(PausedClockWarningPrinter.makePausedClockObserver(ofHost:)))
   }
+
+  func copyStandardInput(to stream: any EngineStream) { TerminalStreamRelay.startCopyingInput(to: stream) }
 
   func relayTerminal(with stream: any EngineStream) { TerminalStreamRelay.relay(stream) }
 

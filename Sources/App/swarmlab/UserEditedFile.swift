@@ -14,7 +14,8 @@ struct UserEditedFile {
 
   /// Reads the text, whatever its encoding and line endings.
   func read() throws -> DecodedTextFile {
-    DecodedTextFile(try BuiltInLabs.builtInFileName(forMissingPath: path).map(BuiltInLabs.contents) ?? Files.read(path))
+    let builtIn = BuiltInLabs.builtInFileName(forMissingPath: path).map(BuiltInLabs.contents)
+    return DecodedTextFile(try builtIn ?? Files.read(path, as: .text))
   }
 
   /// Reads the text of a YAML file, which must be in a Unicode encoding, as docker also requires.

@@ -16,6 +16,8 @@ public protocol CLIHost: AnyObject {
   var terminalSize: (columns: Int, rows: Int)? { get }
   /// Reads a file. Errors use the wording of Go's `os` package, such as `no such file or directory`.
   func readFile(_ path: String) throws(HostFileError) -> [UInt8]
+  /// Reads a file that the user named, unless its size or first bytes show that it is not of this kind.
+  func readFile(_ path: String, as kind: InputKind) throws(HostFileError) -> [UInt8]
   /// Writes a file as a shell's `>` does, creating its parent directories as needed.
   func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError)
   /// Atomically replaces a file with a new one that only its owner can read. If `path` is a symbolic link, the link's
@@ -81,9 +83,23 @@ extension CLIHost {
   /// targets.
   public func linkTarget(_ path: String) -> String? { nil }
 
+  /// Checks the file after reading it. This default implementation is for hosts whose files are in memory.
+  public func readFile(_ path: String, as kind: InputKind) throws(HostFileError) -> [UInt8] {
+    let bytes = try readFile(path)
+    do { try kind.check(start: bytes, size: bytes.count) } catch { throw HostFileError(error) }
+    return bytes
+  }
+
+  /// Reads standard input to its end, unless its size or first bytes show that it is not of this kind.
+  package func readAllInput(as kind: InputKind) throws(CLIError) -> [UInt8] {
+    do { return try kind.read(from: readInput) } catch {
+      throw CLIError("read /dev/stdin: \((error as? InputKind.RefusalError)?.reason ?? "\(error)")")
+    }
+  }
+
   /// Reads a file that the user named. Errors use the wording of Go's `os.ReadFile`.
-  package func readFileOrThrowCLIError(at path: String) throws(CLIError) -> [UInt8] {
-    do throws(HostFileError) { return try readFile(absolutePath(path)) } catch {
+  package func readFileOrThrowCLIError(at path: String, as kind: InputKind = .text) throws(CLIError) -> [UInt8] {
+    do throws(HostFileError) { return try readFile(absolutePath(path), as: kind) } catch {
       throw CLIError("\(isFolder(absolutePath(path)) ? "read" : "open") \(path): \(error.reason)")
     }
   }
@@ -126,5 +142,13 @@ public enum CLIStandardStream: Sendable {
 public struct HostFileError: Error, Sendable, Equatable {
   /// The operating system's message, such as `no such file or directory`.
   public var reason: String
+  /// Whether the file is there, but was refused for its size or first bytes.
+  public private(set) var isRefusal: Bool = false
+
   public init(reason: String) { self.reason = reason }
+
+  public init(_ refusal: InputKind.RefusalError) {
+    reason = refusal.reason
+    isRefusal = true
+  }
 }

@@ -35,6 +35,15 @@ public enum TerminalStreamRelay {
     close(stop.reading)
   }
 
+  /// Copies standard input to the stream on another thread. Nothing waits for that thread, so a command that ends does
+  /// so although its input stays open.
+  public static func startCopyingInput(to stream: any EngineStream) {
+    startThread {
+      while let bytes = try? Files.readChunk(fromDescriptor: 0), !bytes.isEmpty { stream.write(bytes) }
+      stream.closeWriting()
+    }
+  }
+
   private static func forwardKeystrokes(to stream: any EngineStream, stopDescriptor stop: Int32) {
     while true {
       var files = [0, stop].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }

@@ -1,3 +1,4 @@
+import SimBase
 import SystemPackage
 
 #if canImport(Darwin)
@@ -8,19 +9,52 @@ import SystemPackage
 
 /// File system operations whose errors name the file.
 public enum Files {
-  /// Reads a whole file.
-  public static func read(_ path: String) throws(LabError) -> [UInt8] { try read(path, stoppingAfter: .max) }
+  /// Reads a whole file of swarmlab's own. A file that the user names is read with `read(_:as:)`.
+  public static func read(_ path: String) throws(LabError) -> [UInt8] {
+    try readChunks(of: path) { nextChunk in
+      var bytes: [UInt8] = []
+      while let more = try nextChunk() { bytes += more }
+      return bytes
+    }
+  }
 
-  /// Reads a file until it ends or more than `limit` bytes have been read.
-  package static func read(_ path: String, stoppingAfter limit: Int) throws(LabError) -> [UInt8] {
+  /// Reads a file, device or pipe that the user named, unless its size or first bytes show that it is a wrong one.
+  package static func read(_ path: String, as kind: InputKind) throws(LabError) -> [UInt8] {
+    switch try readOrRefuse(path, as: kind) {
+    case .success(let bytes): return bytes
+    case .failure(let refusal): throw .refused("cannot read \(path): \(refusal.reason).")
+    }
+  }
+
+  /// Like `read(_:as:)`, for callers that word a refusal themselves.
+  package static func readOrRefuse(_ path: String, as kind: InputKind) throws(LabError)
+    -> Result<[UInt8], InputKind.RefusalError>
+  {
+    try readChunks(of: path) { nextChunk in
+      do {
+        return .success(try kind.read(size: isRegularFile(path) ? size(of: path) : 0, from: nextChunk))
+      } catch let refusal as InputKind.RefusalError {
+        return .failure(refusal)
+      }
+    }
+  }
+
+  /// Reads up to 64 KiB from the start of a file.
+  package static func readStart(of path: String) throws(LabError) -> [UInt8] {
+    try readChunks(of: path) { nextChunk in try nextChunk() ?? [] }
+  }
+
+  /// Opens a file, and gives `body` a function that returns the next chunk, or nil at the end.
+  private static func readChunks<Content>(of path: String, _ body: (() throws -> [UInt8]?) throws -> Content)
+    throws(LabError) -> Content
+  {
     try addingPathToErrors(action: "read", path: path) {
       let file = try FileDescriptor.open(FilePath(path), .readOnly, options: .closeOnExec)
       return try file.closeAfter {
-        var bytes: [UInt8] = []
-        while bytes.count <= limit, case let more = try readChunk(fromDescriptor: file.rawValue), !more.isEmpty {
-          bytes += more
+        try body {
+          let chunk = try readChunk(fromDescriptor: file.rawValue)
+          return chunk.isEmpty ? nil : chunk
         }
-        return bytes
       }
     }
   }

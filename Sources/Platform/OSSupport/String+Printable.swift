@@ -1,14 +1,14 @@
 import SimBase
 
 extension String {
-  /// The text made safe for a terminal: control characters other than tab and line feed, and bidirectional overrides,
-  /// become `�`.
+  /// The text made safe for a terminal: control characters other than tab and line feed, bidirectional overrides,
+  /// and the two code points that XML forbids become `�`.
   public var printable: String {
     String(
       UnicodeScalarView(
         unicodeScalars.map { scalar in
           switch scalar.value {
-          case 0..<9, 11..<0x20, 0x7f...0x9f, 0x202a...0x202e, 0x2066...0x2069: "\u{fffd}"
+          case 0..<9, 11..<0x20, 0x7f...0x9f, 0x202a...0x202e, 0x2066...0x2069, 0xfffe, 0xffff: "\u{fffd}"
           default: scalar
           }
         }))

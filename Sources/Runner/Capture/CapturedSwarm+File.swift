@@ -9,12 +9,11 @@ extension CapturedSwarm {
   /// The value of `kind`, which tells a capture from any other JSON.
   static let kind: JSON = "swarmlab-capture"
   /// The maximum size of a file.
-  public static let byteLimit: Int = 256 << 20
+  public static let byteLimit: Int = InputKind.capture.byteLimit
 
   /// Reads and validates a file.
   public init(contentsOf path: String) throws(LabError) {
-    if Files.size(of: path) > Self.byteLimit { throw Self.tooLarge(path) }
-    try self.init(bytes: try Files.read(path, stoppingAfter: Self.byteLimit), source: path)
+    try self.init(bytes: try Files.read(path, as: .capture), source: path)
   }
 
   /// Parses and validates the content of a file. Errors call it `source`.
@@ -43,9 +42,8 @@ extension CapturedSwarm {
 
   /// Returns whether a file begins as a capture does, whatever its format and even if the rest is damaged.
   package static func isCapture(at path: String) -> Bool {
-    guard Files.isRegularFile(path), let start = try? Files.read(path, stoppingAfter: 0) else { return false }
-    return DecodedTextFile(Array(start.prefix(200))).text.filter { !$0.isWhitespace }.hasPrefix(
-      "{\"kind\":" + kind.text)
+    guard Files.isRegularFile(path), let start = try? Files.readStart(of: path) else { return false }
+    return InputKind.beginsLikeCapture(start)
   }
 
   /// Writes the file atomically, with mode 0600.

@@ -65,7 +65,7 @@ final class DaemonListeners: ChannelInboundHandler {
     }
     if !settings.isFlagEnabled("tlsverify") { return }
     func readSettingFile(_ name: String) throws(LabError) -> String {
-      String(decoding: try Files.read(settings[name] ?? ""), as: UTF8.self)
+      String(decoding: try Files.read(settings[name] ?? "", as: .text), as: UTF8.self)
     }
     let credentials = try DockerTLSCredentials(
       authority: readSettingFile("tlscacert"), certificate: readSettingFile("tlscert"),

@@ -21,7 +21,7 @@ extension DaemonOptionValues {
     func absolutePath(_ path: String) -> String { Files.absolutePath(path.hasPrefix("/") ? path : folder + "/" + path) }
     var all = self
     if let file = self["config-file"] {
-      do { try all.mergeDaemonJSON(Files.read(absolutePath(file))) } catch {
+      do { try all.mergeDaemonJSON(Files.read(absolutePath(file), as: .text)) } catch {
         throw .refused(Self.errorMessage(forFile: file, reason: "\(error)"))
       }
     }

@@ -277,7 +277,7 @@ package final class LabServer {
     }
     finishProcessingRound()
     isPumping = false
-    scheduleNextProcessingRound(hasNoPendingWork: isCaughtUp && inbox.isEmpty)
+    scheduleNextProcessingRound(hasNoPendingWork: isCaughtUp && inbox.isEmpty, overrun: NIODeadline.now() - end)
   }
 
   private var horizon: Instant {
@@ -289,10 +289,16 @@ package final class LabServer {
   /// Runs due events and delivers their responses until the deadline `end`. Returns whether no due event is left.
   private func tryRunAllDueEvents(until end: NIODeadline) -> Bool {
     while true {
-      let handled = world.run(until: horizon, atMost: LabServer.batch)
+      let limit = horizon
+      var isCaughtUp = false
+      var isLate = false
+      // Any one event may be costly, so the clock is read after each.
+      for _ in 0..<LabServer.batch where !isCaughtUp && !isLate {
+        isCaughtUp = world.run(until: limit, atMost: 1) == 0
+        isLate = NIODeadline.now() >= end
+      }
       deliverOutputs()
-      if handled < LabServer.batch { return true }
-      if NIODeadline.now() >= end { return false }
+      if isCaughtUp || isLate { return isCaughtUp }
     }
   }
 
@@ -431,11 +437,12 @@ package final class LabServer {
     persistAndSendClockStatus(to: jump.connection)
   }
 
-  private func scheduleNextProcessingRound(hasNoPendingWork isCaughtUp: Bool) {
+  private func scheduleNextProcessingRound(hasNoPendingWork isCaughtUp: Bool, overrun: TimeAmount) {
     wake?.cancel()
     wake = nil
-    // The loop polls its sockets only when no task is immediately due, so always wait a little.
-    var delay: Int64 = 50_000
+    // The loop polls its sockets only when no task is immediately due, so always wait a little. A request needs
+    // several polls, so after a long turn wait longer.
+    var delay: Int64 = min(max(50_000, overrun.nanoseconds / 8), 20_000_000)
     if isCaughtUp && jump == nil {
       // Wake at least once a second while the clock runs, to persist the current time.
       delay = 1_000_000_000

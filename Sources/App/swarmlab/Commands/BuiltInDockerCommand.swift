@@ -11,7 +11,13 @@ struct BuiltInDockerCommand: ParsableCommand {
     abstract: "Run the built-in docker CLI against a lab.",
     usage: "swarmlab docker [--name <lab>] <docker arguments>",
     discussion:
-      "It uses $DOCKER_HOST if that is a lab's node, and otherwise the first manager.\n\nExample:\n  swarmlab docker service ls"
+      """
+      It uses $DOCKER_HOST if that is a lab's node, and otherwise the first manager. With $SWARMLAB_LAB set and no \
+      --name, it uses that lab's laptop instead of the manager, as `swarmlab shell` does.
+
+      Example:
+        swarmlab docker service ls
+      """
   )
 
   @OptionGroup var lab: LabNameOption

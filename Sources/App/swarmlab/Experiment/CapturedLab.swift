@@ -10,12 +10,6 @@ import SimKernel
 import Simulation
 import World
 
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
-
 /// Makes a lab of a captured swarm, for `swarmlab up --from`.
 ///
 /// `up` puts the capture into the new lab's folder. The lab's server restores it, so the work is done only once.
@@ -25,11 +19,8 @@ struct CapturedLab {
 
   /// Reads a captured swarm. Returns nil if the file does not begin like JSON, in any encoding.
   static func readSwarm(at path: String) throws(LabError) -> CapturedSwarm? {
-    guard Files.isRegularFile(path), let file = fopen(path, "r") else { return nil }
-    defer { fclose(file) }
-    var start = [UInt8](repeating: 0, count: 512)
-    let count = fread(&start, 1, 512, file)
-    let isJSON = start.prefix(count).first { (0x21...0x7E).contains($0) } == UInt8(ascii: "{")
+    guard Files.isRegularFile(path), let start = try? Files.readStart(of: path) else { return nil }
+    let isJSON = start.prefix(512).first { (0x21...0x7E).contains($0) } == UInt8(ascii: "{")
     return isJSON ? try CapturedSwarm(contentsOf: path) : nil
   }
 

@@ -35,8 +35,8 @@ struct ProjectLoader {
   private let contents: [String: [UInt8]]
 
   static func readComposeFile(at path: String, in session: CLISession) throws(CLIError) -> [UInt8] {
-    if path == "-" { return session.readAllInput() }
-    do throws(HostFileError) { return try session.host.readFile(path) } catch {
+    if path == "-" { return try session.host.readAllInput(as: .text) }
+    do throws(HostFileError) { return try session.host.readFile(path, as: .text) } catch {
       throw CLIError("open \(path): \(error.reason)")
     }
   }

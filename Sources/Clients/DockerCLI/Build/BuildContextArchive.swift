@@ -13,7 +13,7 @@ struct BuildContextArchive {
   /// Creates the build context from standard input, which holds either a tar archive or a single Dockerfile.
   init(standardInputOf session: CLISession, dockerfile named: String) throws(CLIError) {
     if named == "-" { throw CLIError("invalid argument: can't use stdin for both build context and dockerfile") }
-    let input = session.readAllInput()
+    let input = try session.host.readAllInput(as: .archive)
     dockerfile = named.isEmpty ? "Dockerfile" : named
     if CompressionFormat(of: input) != nil || input.count >= 512 && TarArchive(input) != nil {
       bytes = input
@@ -35,14 +35,14 @@ struct BuildContextArchive {
     let root = cleanPath(host.absolutePath(folder))
     guard host.isFolder(root) else { throw CLIError("unable to prepare context: path \(folder.goQuoted) not found") }
     let file = try Self.resolvePath(ofDockerfile: named, contextRoot: root, host: host)
-    let rules = (try? host.readFile(root + "/.dockerignore")).map { DecodedTextFile($0).text }
+    let rules = (try? host.readFile(root + "/.dockerignore", as: .text)).map { DecodedTextFile($0).text }
     var names = host.listDirectory(root)
     var archive = TarArchive()
     if file.hasPrefix(root + "/") {
       dockerfile = String(file.dropFirst(root.count + 1))
     } else {
       // An outside Dockerfile gets a unique name and is added to `.dockerignore`, so that no `COPY` sees it.
-      let text = file == "-" ? session.readAllInput() : try host.readFileOrThrowCLIError(at: file)
+      let text = file == "-" ? try session.host.readAllInput(as: .text) : try host.readFileOrThrowCLIError(at: file)
       dockerfile = ".dockerfile." + SHA256.hexDigest(root).prefix(20)
       let extended = Array("\(rules ?? ".dockerignore")\n\(dockerfile)\n".utf8)
       archive.add(TarArchive.Item(path: dockerfile, kind: .file(text), mode: 0o600))

@@ -167,7 +167,7 @@ package enum ContainerCopyCommand {
     var folder = target
     if path == "-" {
       if !destination.isFolder { throw CLIError("destination \"\(container):\(target)\" must be a directory") }
-      bytes = invocation.session.readAllInput()
+      bytes = try invocation.session.host.readAllInput(as: .archive)
     } else {
       let source = host.absolutePath(path)
       let isFolder = host.isFolder(source)

@@ -152,14 +152,8 @@ public enum CurlCommandLine {
   }
 
   private static func readFileOrStdin(_ path: String, host: any CLIHost) throws(TransferError) -> [UInt8] {
-    if path == "-" {
-      var bytes: [UInt8] = []
-      while let more = host.readInput() { bytes += more }
-      return bytes
-    }
-    guard let bytes = try? host.readFile(host.absolutePath(path)) else {
-      throw TransferError(status: 26, text: "Failed to open \(path)")
-    }
+    let bytes = path == "-" ? try? host.readAllInput(as: .archive) : try? host.readFile(host.absolutePath(path))
+    guard let bytes else { throw TransferError(status: 26, text: "Failed to open \(path)") }
     return bytes
   }
 

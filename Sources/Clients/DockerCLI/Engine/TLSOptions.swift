@@ -26,7 +26,8 @@ package struct TLSOptions: Sendable {
     var texts: [String] = []
     for path in paths {
       do throws(HostFileError) {
-        texts.append(path.isEmpty ? "" : String(decoding: try host.readFile(host.absolutePath(path)), as: UTF8.self))
+        texts.append(
+          path.isEmpty ? "" : String(decoding: try host.readFile(host.absolutePath(path), as: .text), as: UTF8.self))
       } catch {
         throw CLIError("Failed to initialize: unable to resolve docker endpoint: open \(path): \(error.reason)")
       }

@@ -1,4 +1,5 @@
 import EngineTypes
+import SimBase
 
 /// `docker save`, `load` and `import`: write images to tar archives and read them back.
 ///
@@ -52,7 +53,7 @@ enum ImageArchiveCommands {
       throw CLIError("requested load from stdin, but stdin is empty")
     }
     let isQuiet = call.flags.boolValue("quiet") || !session.host.isTerminal(.output)
-    let bytes = path.isEmpty ? session.readAllInput() : try readArchive(atPath: path, in: session)
+    let bytes = path.isEmpty ? try session.host.readAllInput(as: .archive) : try readArchive(atPath: path, in: session)
     let answer = try session.daemonClient().openStream(
       method: "POST", path: "/images/load", query: ["quiet": isQuiet ? "1" : "0"], bytes: bytes,
       headers: [HTTPHeader("Content-Type", "application/x-tar")])
@@ -66,7 +67,7 @@ enum ImageArchiveCommands {
     var query: URLQueryParameters = ["fromSrc": source]
     var bytes: [UInt8] = []
     if source == "-" {
-      bytes = session.readAllInput()
+      bytes = try session.host.readAllInput(as: .archive)
     } else if !source.hasPrefix("http://"), !source.hasPrefix("https://") {
       bytes = try readArchive(atPath: source, in: session)
       query["fromSrc"] = "-"

@@ -41,7 +41,7 @@ enum RegistryLoginCommands {
         throw CLIError(
           "the --password-stdin option requires --username to be set")
       }
-      password = String(decoding: session.readAllInput(), as: UTF8.self)
+      password = String(decoding: try session.host.readAllInput(as: .data), as: UTF8.self)
       while let last = password.last, last.isNewline { password.removeLast() }
     } else if flags.isSet("password") {
       session.printError("WARNING! Using --password via the CLI is insecure. Use --password-stdin.")

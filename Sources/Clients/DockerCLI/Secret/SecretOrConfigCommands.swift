@@ -48,10 +48,10 @@ struct SecretOrConfigCommands: Sendable {
     let location = path == "-" ? "STDIN" : path
     let bytes: [UInt8]
     if path == "-" {
-      bytes = session.readAllInput()
+      bytes = try session.host.readAllInput(as: .data)
     } else {
       do throws(HostFileError) {
-        bytes = try session.host.readFile(session.host.absolutePath(path))
+        bytes = try session.host.readFile(session.host.absolutePath(path), as: .data)
       } catch {
         throw CLIError("error reading from \(path): open \(path): \(error.reason)")
       }

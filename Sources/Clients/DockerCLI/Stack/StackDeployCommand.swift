@@ -175,7 +175,7 @@ private struct StackDeployer {
         spec["Driver"]["Name"] = .string(driver)
         spec["Driver"]["Options"] = .goStringMap(json["driver_opts"].stringMap)
       } else {
-        spec["Data"] = .bytes(try session.host.readFileOrThrowCLIError(at: json["file"].string ?? ""))
+        spec["Data"] = .bytes(try session.host.readFileOrThrowCLIError(at: json["file"].string ?? "", as: .data))
       }
       if let template = json["template_driver"].string { spec["Templating"]["Name"] = .string(template) }
       specs.append((full, spec))

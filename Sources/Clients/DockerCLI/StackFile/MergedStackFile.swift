@@ -43,7 +43,7 @@ struct MergedStackFile {
     for path in paths {
       documents.append(
         try UnvalidatedStackFile(
-          path == "-" ? session.readAllInput() : try session.host.readFileOrThrowCLIError(at: path)))
+          path == "-" ? try session.host.readAllInput(as: .text) : try session.host.readFileOrThrowCLIError(at: path)))
     }
     version = documents[0].version
     let folder = cleanPath(session.host.absolutePath(paths[0]) + "/..")

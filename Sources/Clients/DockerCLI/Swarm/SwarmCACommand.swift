@@ -9,7 +9,7 @@ enum SwarmCACommand {
   private static let pemFile = CLIOption.ValueKind.custom("pem-file", .once) { (path, host) throws(FlagError) in
     let text: String
     do throws(HostFileError) {
-      text = String(decoding: try host.readFile(host.absolutePath(path)), as: UTF8.self)
+      text = String(decoding: try host.readFile(host.absolutePath(path), as: .text), as: UTF8.self)
     } catch {
       throw FlagError("open \(path): \(error.reason)")
     }

@@ -115,7 +115,8 @@ enum SwarmCommandFlags {
         authority["URL"] = .string(value)
       case "cacert":
         do throws(HostFileError) {
-          authority["CACert"] = .string(String(decoding: try host.readFile(host.absolutePath(value)), as: UTF8.self))
+          authority["CACert"] = .string(
+            String(decoding: try host.readFile(host.absolutePath(value), as: .text), as: UTF8.self))
         } catch {
           throw FlagError("unable to read CA cert for external CA: open \(value): \(error.reason)")
         }

@@ -70,7 +70,9 @@ enum ContextUpdateImportExportCommands {
     let name = call.arguments[0]
     let source = call.arguments[1]
     try ContextCommands.checkNameIsAvailable(name, in: session)
-    let bytes = source == "-" ? session.readAllInput() : try session.host.readFileOrThrowCLIError(at: source)
+    let bytes =
+      source == "-"
+      ? try session.host.readAllInput(as: .data) : try session.host.readFileOrThrowCLIError(at: source, as: .data)
     guard let archive = TarArchive(bytes) else { throw CLIError("unexpected context file") }
     var record: JSON?
     for item in archive.items where item.path == "/meta.json" {

@@ -177,17 +177,12 @@ package final class CLISession {
     self.settings = settings
   }
 
-  /// Reads standard input to its end.
-  package func readAllInput() -> [UInt8] {
-    var bytes: [UInt8] = []
-    while let more = host.readInput() { bytes += more }
-    return bytes
-  }
-
   /// Reads one line of standard input, without its newline.
   package func readLine() -> String {
     var bytes: [UInt8] = []
-    while !bytes.contains(UInt8(ascii: "\n")), let more = host.readInput() { bytes += more }
+    while bytes.count < InputLimits.expandedBytes, !bytes.contains(UInt8(ascii: "\n")), let more = host.readInput() {
+      bytes += more
+    }
     let line = bytes.prefix { $0 != UInt8(ascii: "\n") }
     return String(decoding: line, as: UTF8.self)
   }

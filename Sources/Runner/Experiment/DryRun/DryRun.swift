@@ -98,7 +98,9 @@ package struct DryRun {
   /// Learns which files and images the command needs, and makes it the scenario.
   private mutating func recordDockerCommand(on engine: any EngineClient) throws(ExperimentError) {
     var standardInput: [UInt8] = []
-    while line.readsStandardInput, let bytes = host.readInput() { standardInput += bytes }
+    if line.readsStandardInput {
+      do { standardInput = try host.readAllInput(as: .data) } catch { throw .badInput(error.message) }
+    }
     let command = try PlannedDockerCommand(
       recording: line, on: engine, input: input, standardInput: standardInput.isEmpty ? nil : standardInput, mask: mask,
       registry: source.registry)

@@ -54,10 +54,12 @@ final class ExperimentDockerCLIEnvironment: CLIHost {
     throw .cannotTell("`docker \(arguments.prefix(2).joined(separator: " "))` failed: \(message)")
   }
 
-  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
+  func readFile(_ path: String) throws(HostFileError) -> [UInt8] { try readFile(path, as: .archive) }
+
+  func readFile(_ path: String, as kind: InputKind) throws(HostFileError) -> [UInt8] {
     if let bytes = substitutes[input.absolutePath(path)] { return bytes }
-    do { return try input.readFile(path) } catch {
-      if engine != nil || input.listFolder(path) != nil { throw error }
+    do { return try input.readFile(path, as: kind) } catch {
+      if error.isRefusal || engine != nil || input.listFolder(path) != nil { throw error }
       missingFiles.append(path)
       substitutes[input.absolutePath(path)] = PlaceholderFile.contents
       return PlaceholderFile.contents

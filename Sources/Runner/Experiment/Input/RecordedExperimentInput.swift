@@ -57,10 +57,12 @@ package final class ExperimentInputReader {
     cleanPath(path.hasPrefix("/") ? path : recorded.workingDirectory + "/" + path)
   }
 
-  func readFile(_ path: String) throws(HostFileError) -> [UInt8] {
+  func readFile(_ path: String, as kind: InputKind = .archive) throws(HostFileError) -> [UInt8] {
     let path = absolutePath(path)
     if let bytes = recorded.files[path] { return bytes }
-    guard let bytes = try machine?.readFile(path) else { throw HostFileError(reason: "no such file or directory") }
+    guard let bytes = try machine?.readFile(path, as: kind) else {
+      throw HostFileError(reason: "no such file or directory")
+    }
     recorded.files[path] = bytes
     return bytes
   }
@@ -73,18 +75,15 @@ package final class ExperimentInputReader {
 
   /// Reads and validates the file of a captured swarm.
   func readCapturedSwarm(_ path: String) throws(ExperimentError) -> CapturedSwarm {
-    if size(absolutePath(path)) ?? 0 > CapturedSwarm.byteLimit {
-      throw .badInput("\(path) is larger than the limit of \(CapturedSwarm.byteLimit >> 20) MiB for a captured swarm.")
-    }
     let bytes: [UInt8]
-    do { bytes = try readFile(path) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
+    do { bytes = try readFile(path, as: .capture) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
     do { return try CapturedSwarm(bytes: bytes, source: path) } catch { throw .badInput("\(error)") }
   }
 
   /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
   func readUnicodeText(_ path: String) throws(ExperimentError) -> String {
     let saved: DecodedTextFile
-    do { saved = DecodedTextFile(try readFile(path)) } catch {
+    do { saved = DecodedTextFile(try readFile(path, as: .text)) } catch {
       throw .badInput("cannot read \(path): \(error.reason).")
     }
     if let line = saved.firstGuessedLine {

@@ -23,7 +23,7 @@ struct LoadedStack: Sendable {
     do throws(CLIError) {
       let definition = try MergedStackDefinition(stack.name, files: host.composeFilePaths(of: stack), in: host)
       for object in definition.secrets.values + definition.configs.values {
-        if let path = object["file"].string { _ = try host.readFileOrThrowCLIError(at: path) }
+        if let path = object["file"].string { _ = try host.readFileOrThrowCLIError(at: path, as: .data) }
       }
       self.definition = definition
     } catch {

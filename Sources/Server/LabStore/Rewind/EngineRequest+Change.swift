@@ -21,6 +21,14 @@ extension EngineRequest {
   /// The target without its query.
   var path: Substring { target.prefix { $0 != "?" } }
 
+  /// Whether this is the ping with which a docker CLI or one of its plugins starts. Other programs ping once and may
+  /// then run for hours. The built-in CLIs send no user agent, and differ from other such clients in using `HEAD`.
+  var beginsDockerCommand: Bool {
+    guard path.hasSuffix("/_ping") else { return false }
+    guard let agent = header("User-Agent") else { return method == "HEAD" }
+    return ["Docker-Client/", "compose/", "buildx/"].contains(where: agent.hasPrefix)
+  }
+
   var mayChangeLab: Bool {
     if method == "GET" || method == "HEAD" { return false }
     if method != "POST" { return true }

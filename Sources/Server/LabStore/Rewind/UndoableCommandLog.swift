@@ -5,7 +5,7 @@ import SimBase
 ///
 /// A docker command makes several requests and begins with `/_ping`, so the changes from one ping to the next count as
 /// one command. Consecutive changes with the same `EngineRequest.commandHeader` also count as one command. Each change
-/// by another client, such as curl, is a command by itself.
+/// by another client, such as curl or a program with an SDK, is a command by itself, whether or not that client pings.
 package struct UndoableCommandLog {
   /// A position in a lab's history: a virtual instant and the journal's length at that instant.
   struct HistoryPosition {
@@ -47,7 +47,7 @@ package struct UndoableCommandLog {
   }
 
   private(set) var commands: [Command] = []
-  /// The most recent `/_ping` request, which marks the start of a docker command. `agent` is the client's user agent,
+  /// The most recent `/_ping` of a docker CLI, which marks the start of a docker command. `agent` is the client's user agent,
   /// and `number` is the command's sequence number. Reset to nil when a different client changes the lab.
   private var ping: (agent: String?, number: Int)?
   private var lastNumber: Int = 0
@@ -62,7 +62,7 @@ package struct UndoableCommandLog {
     -> TentativeChange?
   {
     let agent = request.header("User-Agent")
-    if request.path.hasSuffix("/_ping") { ping = (agent, allocateSequenceNumber()) }
+    if request.beginsDockerCommand { ping = (agent, allocateSequenceNumber()) }
     guard request.mayChangeLab else { return nil }
     if ping?.agent != agent, !isFromBuildKit { ping = nil }
     let group =
