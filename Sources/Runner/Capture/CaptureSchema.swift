@@ -27,6 +27,19 @@ indirect enum CaptureSchema: Sendable, ExpressibleByDictionaryLiteral {
     self = .object(Dictionary(uniqueKeysWithValues: fields))
   }
 
+  /// The names of the fields, at any depth, whose content is sensitive.
+  var sensitiveKeys: Set<String> {
+    switch self {
+    case .list(let schema): return schema.sensitiveKeys
+    case .object(let schemas):
+      let keys = schemas.flatMap { key, schema -> Set<String> in
+        if case .sensitive = schema { [key] } else { schema.sensitiveKeys }
+      }
+      return Set(keys)
+    default: return []
+    }
+  }
+
   /// Returns the known fields of a value that are not null. With a redactor, it also hides their sensitive content.
   func filter(_ value: JSON, hidingWith redactor: Redactor? = nil) throws(MismatchError) -> JSON {
     switch (self, value) {

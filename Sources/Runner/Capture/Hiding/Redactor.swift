@@ -34,9 +34,8 @@ package struct Redactor {
     case .nodeLabels: return hideValues(of: value, keeping: labels.keptPart(ofNodeLabel:value:))
     case .driverOptions: return hideValues(of: value, keeping: DriverOptionAllowList.keptPart)
     case .mountSource:
-      // Some volume plugins take their options, keys included, in the volume's name.
       let source = value.string ?? ""
-      return source.hasPrefix("/") || !source.contains(where: "=@".contains) ? value : hide(source, keeping: "")
+      return CredentialRule.mayBeCredential(mountSource: source) ? hide(source, keeping: "") : value
     case .configData:
       if keepsConfigs { return value }
       return .string(Base64.encode(HiddenValue(hiding: Base64.decode(value.string ?? "") ?? [], salt: salt).text.utf8))

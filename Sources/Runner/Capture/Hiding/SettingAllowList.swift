@@ -21,11 +21,8 @@ struct SettingAllowList {
   private static let systemFolders: [String] = ["/run/", "/etc/", "/bin/", "/usr/", "/var/", "/dev/", "/data/"]
 
   func keptPart(ofVariable variable: String) -> String {
-    let name = String(variable.prefix { $0 != "=" })
-    // A line of a key that was pasted into an env file looks like a variable without a value.
+    guard let name = CredentialRule.name(ofVariable: variable) else { return "" }
     let value = String(variable.dropFirst(name.count + 1))
-    let isName = value.allSatisfy { $0 == "=" } ? name == name.uppercased() || name.contains("_") : true
-    guard isName, name.isAlphanumeric(allowing: "_.-:") else { return "" }
     return name == variable ? name : "\(name)=\(keptPart(ofSetting: name, value: value))"
   }
 

@@ -1,3 +1,4 @@
+import Capture
 import DockerCLI
 import EngineAPI
 import EngineTypes
@@ -66,8 +67,7 @@ struct ObjectChange: Sendable, Hashable {
   /// Returns a spec whose variables are compared by name, and whose platforms as one value.
   private static func readableSpec(_ value: JSON, key: String = "") -> JSON {
     switch (key, value) {
-    case ("Env", .array(let entries)):
-      .object(entries.map { JSON.Field(String(($0.string ?? "").prefix { $0 != "=" && $0 != " " }), $0) })
+    case ("Env", .array(let entries)): variablesByName(entries)
     case ("Platforms", .array(let platforms)):
       .array(platforms.map { .string("\($0["OS"].string ?? "")/\($0["Architecture"].string ?? "")") })
     case ("ConfigID", _), ("SecretID", _): .null
@@ -75,6 +75,20 @@ struct ObjectChange: Sendable, Hashable {
     case (_, .object(let fields)): .object(fields.map { JSON.Field($0.key, readableSpec($0.value, key: $0.key)) })
     default: value
     }
+  }
+
+  /// Variables whose names may be credentials are compared together, under the placeholder.
+  private static func variablesByName(_ variables: [JSON]) -> JSON {
+    var named: [JSON.Field] = []
+    var nameless: [JSON] = []
+    for variable in variables {
+      if let name = CredentialRule.name(ofVariable: variable.string ?? "") {
+        named.append(JSON.Field(name, variable))
+      } else {
+        nameless.append(variable)
+      }
+    }
+    return .object(named + [JSON.Field(SecretMask.placeholder, nameless.isEmpty ? .null : .array(nameless))])
   }
 
   var text: String {
@@ -96,9 +110,10 @@ extension ObjectChange.Field {
   private static let durationSuffixes: [String] = ["Delay", "Monitor", "Interval", "Timeout", "Period", "Window"]
 
   init(_ difference: SpecDifference, isHarmless: Bool = false) {
-    let isHidden = SecretMask.isSensitive(path: difference.path) && !isHarmless
-    let values = difference.values.map { value in
-      value.map { isHidden || HiddenValue($0) != nil ? SecretMask.placeholder : $0 }
+    let values = difference.values.map { value -> String? in
+      guard let value else { return nil }
+      let isHidden = isHarmless ? HiddenValue(value) != nil : SecretMask.isSensitive(value, path: difference.path)
+      return isHidden ? SecretMask.placeholder : value
     }
     self.init(path: difference.path, before: values[0], after: values[1])
   }

@@ -11,6 +11,8 @@ struct PlannedDockerCommand: Sendable {
 
   private let arguments: [String]
   private let standardInput: [UInt8]?
+  /// Whether docker would send the user's registry login to the manager.
+  private(set) var sendsLogin: Bool = false
   private(set) var files: RecordedExperimentInput = RecordedExperimentInput()
   /// The real manager's answers to `GET /distribution`, by image.
   private(set) var registryAnswers: SortedMap<String, EngineResponse> = [:]
@@ -34,15 +36,15 @@ struct PlannedDockerCommand: Sendable {
     arguments = line.arguments
     self.standardInput = standardInput
     self.mask = mask
-    let usesLogin = line.arguments.contains { ["--with-registry-auth", "--with-registry-auth=true"].contains($0) }
     var answers = SortedMap<String, EngineResponse>()
-    let recorder = RecordingEngineClient(engine) { image in
+    let recorder = RecordingEngineClient(engine) { image, usesLogin in
       if !answers.contains(image) { answers[image] = registry?(image, usesLogin) }
       return answers[image]
     }
     let failure = run(on: recorder, reading: input)
     files = input.recorded
     registryAnswers = answers
+    sendsLogin = recorder.requests.contains(where: \.hasLogin)
     for request in recorder.requests where request.method == "POST" {
       let spec = (try? JSON.parse(request.body)) ?? .null
       self.mask.addValues(in: spec)
@@ -58,7 +60,7 @@ struct PlannedDockerCommand: Sendable {
 
   /// Runs the command. Returns docker's error, or nil if it succeeds.
   func run(on engine: any EngineClient) -> String? {
-    let client = RecordingEngineClient(engine) { registryAnswers[$0] }
+    let client = RecordingEngineClient(engine) { image, _ in registryAnswers[image] }
     return run(on: client, reading: ExperimentInputReader(files)).map(mask.masking(dockerError:))
   }
 
@@ -72,13 +74,18 @@ struct PlannedDockerCommand: Sendable {
   }
 }
 
+extension EngineRequest {
+  /// Whether docker has added a login. In a plan that is an empty one, since the command sees no configuration.
+  fileprivate var hasLogin: Bool { header("X-Registry-Auth")?.isEmpty == false }
+}
+
 /// Records the requests to an engine, and answers those about a registry's images itself where it can.
 private final class RecordingEngineClient: EngineClient {
   private(set) var requests: [EngineRequest] = []
   private let engine: any EngineClient
-  private let registryAnswer: (_ image: String) -> EngineResponse?
+  private let registryAnswer: (_ image: String, _ usesLogin: Bool) -> EngineResponse?
 
-  init(_ engine: any EngineClient, registryAnswer: @escaping (String) -> EngineResponse?) {
+  init(_ engine: any EngineClient, registryAnswer: @escaping (String, Bool) -> EngineResponse?) {
     self.engine = engine
     self.registryAnswer = registryAnswer
   }
@@ -86,7 +93,7 @@ private final class RecordingEngineClient: EngineClient {
   func send(_ request: EngineRequest) throws(EngineUnreachableError) -> EngineResponse {
     requests.append(request)
     let image = request.target.firstMatch(of: /\/distribution\/(.+)\/json$/)?.1
-    if let image, let answer = registryAnswer(String(image)) { return answer }
+    if let image, let answer = registryAnswer(String(image), request.hasLogin) { return answer }
     return try engine.send(request)
   }
 

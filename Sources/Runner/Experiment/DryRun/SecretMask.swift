@@ -1,3 +1,4 @@
+import Capture
 import DockerCLI
 import EngineTypes
 import SimBase
@@ -7,14 +8,11 @@ import SimBase
 struct SecretMask: Sendable {
   static let placeholder: String = "(hidden)"
 
-  /// The keys of a spec below which any text may be secret.
-  private static let sensitiveKeys: Set<String> = [
-    "Env", "Command", "Args", "Test", "Labels", "Options", "DriverOpts", "ExternalCAs", "Data",
-  ]
-  /// The options of docker that take `name=value`, where the value may be secret.
+  private static let variableOptions: Set<String> = ["env", "env-add", "env-rm"]
+  /// The other options of docker that take `name=value`, where the value may be secret.
   private static let pairOptions: Set<String> = [
-    "env", "env-add", "env-rm", "label", "label-add", "label-rm", "container-label", "container-label-add",
-    "container-label-rm", "log-opt", "opt", "ipam-opt",
+    "label", "label-add", "label-rm", "container-label", "container-label-add", "container-label-rm", "log-opt", "opt",
+    "ipam-opt",
   ]
   /// Shorter values are ordinary words of messages too often.
   private static let shortestValue: Int = 6
@@ -23,15 +21,23 @@ struct SecretMask: Sendable {
   /// The names of the swarm's objects and images, which are not secret even if a variable holds them.
   private var names: Set<String> = []
 
-  static func isSensitive(path: String) -> Bool {
-    path.split { $0 == "." || $0 == "[" }.contains { sensitiveKeys.contains(String($0)) }
+  /// Returns whether a value may be secret at a path such as `Spec.Mounts[0].Source`.
+  static func isSensitive(_ value: String, path: String) -> Bool {
+    let keys = path.split(separator: ".").map { key in String(key.prefix { $0 != "[" }) }
+    return HiddenValue(value) != nil || CredentialRule.mayBeCredential(value, at: keys)
   }
 
   /// Returns what to show for the value of a docker option, or nil if the value is harmless.
   static func maskedValue(_ value: String, ofOption name: String) -> String? {
+    if variableOptions.contains(name) {
+      guard let variable = CredentialRule.name(ofVariable: value) else { return placeholder }
+      return variable == value ? nil : "\(variable)=\(placeholder)"
+    }
     if pairOptions.contains(name) { return value.splitOnce("=").map { "\($0.before)=\(placeholder)" } }
     if ["args", "entrypoint", "health-cmd", "external-ca"].contains(name) { return placeholder }
     let lowercased = value.lowercased()
+    let sources = lowercased.matches(of: /\b(?:source|src)=([^,]*)/).map { String($0.1) }
+    if sources.contains(where: CredentialRule.mayBeCredential(mountSource:)) { return placeholder }
     return lowercased.includes("-opt=") || lowercased.includes("-label=") ? placeholder : nil
   }
 
@@ -43,13 +49,13 @@ struct SecretMask: Sendable {
   }
 
   /// Adds the values at the sensitive places of a spec.
-  mutating func addValues(in spec: JSON, isSensitive: Bool = false) {
+  mutating func addValues(in spec: JSON, at keys: [String] = []) {
     if let text = spec.string {
-      if isSensitive { add(text) } else { names.insert(text) }
+      if CredentialRule.mayBeCredential(text, at: keys) { add(text) } else { names.insert(text) }
     }
-    for element in spec.array ?? [] { addValues(in: element, isSensitive: isSensitive) }
+    for element in spec.array ?? [] { addValues(in: element, at: keys) }
     for field in spec.fields ?? [] where !field.key.hasPrefix("com.docker.stack.") {
-      addValues(in: field.value, isSensitive: isSensitive || Self.sensitiveKeys.contains(field.key))
+      addValues(in: field.value, at: keys + [field.key])
     }
   }
 
@@ -68,6 +74,10 @@ struct SecretMask: Sendable {
   func masking(dockerError message: String) -> String {
     let nameKinds: [Substring] = ["network", "service", "secret", "config", "volume", "node", "for", "plugin"]
     let line = masking(message).split(whereSeparator: \.isNewline).joined(separator: " ")
+    // The rest of this message is the ID of the service in the copy.
+    if let clash = line.firstRange(of: /port '\d+' is already in use by service '[\w.-]+'/) {
+      return masking(dockerError: String(line[..<clash.lowerBound])) + line[clash]
+    }
     return line.replacing(/(\S*) ("(?:[^"\\]|\\.)*"|'.*'|`.*`|\[\d+ [\d ]+\])/) { match in
       let isHarmless =
         nameKinds.contains(match.1) || ["\"required variable ", "'docker "].contains { match.2.hasPrefix($0) }

@@ -1,0 +1,48 @@
+import Capture
+import EngineTypes
+import SimBase
+import Testing
+
+@testable import Experiment
+
+@Suite struct CredentialRuleTests {
+  private func spec(_ container: JSON) -> JSON { ["TaskTemplate": ["ContainerSpec": container]] }
+
+  private func expectHidden(in container: JSON) {
+    let captured = Redactor(serviceSpecs: [], salt: 1).hide(serviceSpec: spec(container))
+    #expect(!captured.isNull && !captured.text.includes("Canary"))
+    let fields = ObjectChange.differences(from: spec([:]), to: spec(container)).map { ObjectChange.Field($0) }
+    #expect(!fields.isEmpty && !"\(fields)".includes("Canary"))
+  }
+
+  @Test(
+    "a credential that ends up in a variable's name is in no capture, plan or planned command line",
+    arguments: [
+      "DB_PASSWORD:Canary", "DB_PASSWORD:Canary=x", "DB_PASSWORD:Canary==", "DB_PASSWORD: Canary", "DB_PASSWORD Canary",
+      "DB_PASSWORD-Canary", "X:Canary9=x", "Canary+9/x=", "ghp_Canary9",
+    ])
+  func hidesMistypedVariable(variable: String) throws {
+    expectHidden(in: ["Env": [.string(variable)]])
+    #expect(try DryRunCommandLine(["service", "create", "-e", variable, "app"]).text.hasSuffix("-e (hidden) app"))
+  }
+
+  @Test("a volume's name with options is in no capture, plan or planned command line")
+  func hidesOptionsInVolumeName() throws {
+    expectHidden(in: ["Mounts": [["Source": "name=a;key=Canary"]]])
+    let line = try DryRunCommandLine(["service", "create", "--mount", "src=key=Canary,dst=/a", "app"])
+    #expect(!line.text.includes("Canary"))
+  }
+
+  @Test(
+    "ordinary names stay readable",
+    arguments: ["A=b", "DEBUG", "S3_KEY=", "http_proxy", "Jwt:Key=a", "Auth:Hosts:0=a", "discovery.type=a"])
+  func keepsOrdinaryName(variable: String) {
+    #expect(CredentialRule.name(ofVariable: variable) == String(variable.prefix { $0 != "=" }))
+  }
+
+  @Test("a clash of ports keeps its port and its service")
+  func showsPortClash() {
+    let clash = "desc = port '8080' is already in use by service 'web'"
+    #expect(SecretMask().masking(dockerError: clash + " (abc) as an ingress port") == clash)
+  }
+}
