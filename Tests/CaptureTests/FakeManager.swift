@@ -6,6 +6,7 @@ import OSSupport
 /// Answers as the manager of a small swarm, with `CANARY` wherever a credential could be.
 final class FakeManager {
   var answers: [String: JSON]
+  var forbiddenPaths: Set<String> = []
   /// Changes the answers before each request.
   var beforeRequest: (String, inout [String: JSON]) -> Void = { _, _ in }
 
@@ -17,6 +18,7 @@ final class FakeManager {
   func capture(includingConfigs: Bool = false) throws(LabError) -> CapturedSwarm {
     let reader = SwarmReader(source: "unix:///m.sock") { [self] path in
       beforeRequest(path, &answers)
+      if forbiddenPaths.contains(path) { return EngineResponse(status: 403, body: Array("<h1>No</h1>".utf8)) }
       let answer = answers[path] ?? ["message": "not found"]
       return EngineResponse(status: answer["message"].isNull ? 200 : 500, body: Array(answer.text.utf8))
     }

@@ -13,6 +13,21 @@ import Testing
     #expect(try FakeManager().capture(includingConfigs: true).configs[0]["Spec"]["Data"] == "Q0FOQVJZ")
   }
 
+  @Test("behind a gateway that forbids secrets and configs, those in use are taken from the services")
+  func survivesForbiddenLists() throws {
+    let manager = try FakeManager()
+    var service = try #require(manager.answers["/services"]?[0])
+    let container: JSON = ["Image": "redis", "Secrets": [["SecretID": "x1", "SecretName": "key"]]]
+    service[field: "Spec"] = ["Name": "db", "TaskTemplate": ["ContainerSpec": container]]
+    manager.answers["/services"] = [service]
+    manager.forbiddenPaths = ["/secrets", "/configs"]
+    let swarm = try manager.capture()
+    #expect(swarm.secrets.map { $0["Spec"]["Name"] } == ["key"])
+    #expect(swarm.bytes.includes("listing them is forbidden"))
+    manager.forbiddenPaths = ["/nodes"]
+    #expect(errorMessage { try manager.capture() }.includes("status 403, No."))
+  }
+
   @Test("what placement and storage need is kept") func needs() throws {
     let swarm = try FakeManager().capture()
     #expect(swarm.nodes[0]["Spec"]["Labels"]["zone"] == "a" && swarm.nodes[0]["Spec"]["Labels"]["team"] == "red")

@@ -8,7 +8,8 @@ extension BlockingEngineClient {
   package convenience init(
     host: String, credentials: DockerTLSCredentials? = nil, verifying: Bool = true, observer: WaitObserver? = nil
   ) throws(EngineUnreachableError) {
-    let endpoint = try EngineSocketConnector(EngineAddress(host), credentials: credentials, verifying: verifying)
+    let endpoint = try EngineSocketConnector(
+      EngineAddress(host), route: EngineRoute(host: host), credentials: credentials, verifying: verifying)
     let waiter = WallClockWaiter(observer: observer)
     self.init(waiter) { request throws(EngineUnreachableError) in
       try endpoint.startExchange(request, signalling: waiter.wakeup)

@@ -10,14 +10,34 @@ extension DockerClientSettings {
   /// The header is for real engines only: a lab would store it. As in docker, a login that cannot be read does not
   /// prevent the use of a public image, so the failure is only logged.
   package func loginHeaders(forImage image: String) -> [HTTPHeader] {
+    login(forImage: image).map { [HTTPHeader("X-Registry-Auth", RegistryCredentialLookup.encode($0))] } ?? []
+  }
+
+  /// Returns the user's login for an image's registry, in the shape of the Engine API's `AuthConfig`.
+  package func login(forImage image: String) -> JSON? {
     let server = RegistryCredentialLookup.server(ofImage: image)
-    do {
-      guard let login = try login(at: server) else { return [] }
-      return [HTTPHeader("X-Registry-Auth", RegistryCredentialLookup.encode(login))]
-    } catch {
+    if let login = loginFromEnvironment(at: server) { return login }
+    do { return try login(at: server) } catch {
       CurrentProcess.log("going on without a login for \(server): \(error.clause).")
-      return []
+      return nil
     }
+  }
+
+  /// Returns the login that `DOCKER_AUTH_CONFIG` has under exactly this name. Like docker, it ignores the whole
+  /// variable if any part is invalid.
+  private func loginFromEnvironment(at server: String) -> JSON? {
+    guard let text = variable("DOCKER_AUTH_CONFIG") else { return nil }
+    let config = (try? JSON.parse(text)) ?? .null
+    let entries = config["auths"].fields ?? []
+    let areLogins = entries.allSatisfy { entry in
+      entry.value.fields?.map(\.key) == ["auth"]
+        && RegistryCredentialLookup.storedLogin(for: entry.key, in: config) != nil
+    }
+    guard areLogins, config.fields?.allSatisfy({ $0.key == "auths" }) == true else {
+      CurrentProcess.log(#"ignoring DOCKER_AUTH_CONFIG: it must be {"auths": {"REGISTRY": {"auth": "BASE64"}}}."#)
+      return nil
+    }
+    return config["auths"][server].isNull ? nil : RegistryCredentialLookup.storedLogin(for: server, in: config)
   }
 
   private func login(at server: String) throws(EngineUnreachableError) -> JSON? {

@@ -54,9 +54,9 @@ package struct DockerClientSettings: Sendable {
   }
 
   /// Returns a variable's value; nil if it is unset or empty.
-  func variable(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
+  package func variable(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
 
-  private var folder: String { variable("DOCKER_CONFIG") ?? (variable("HOME") ?? "") + "/.docker" }
+  package var folder: String { variable("DOCKER_CONFIG") ?? (variable("HOME") ?? "") + "/.docker" }
 
   /// Parses a file of docker's folder; null if it is missing or empty. A damaged one is an error, because ignoring it
   /// could select another engine.

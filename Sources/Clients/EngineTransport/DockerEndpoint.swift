@@ -59,8 +59,12 @@ package struct DockerEndpoint: Sendable, Equatable {
   }
 
   /// Loads the certificates and returns a connector, which has not connected yet.
-  package func makeConnector() throws(EngineUnreachableError) -> EngineSocketConnector {
-    try EngineSocketConnector(address, credentials: tls?.loadCredentials(), verifying: tls?.verifiesServer ?? true)
+  package func makeConnector(settings: DockerClientSettings = DockerClientSettings()) throws(EngineUnreachableError)
+    -> EngineSocketConnector
+  {
+    try EngineSocketConnector(
+      address, route: settings.route(to: self), credentials: tls?.loadCredentials(),
+      verifying: tls?.verifiesServer ?? true)
   }
 }
 

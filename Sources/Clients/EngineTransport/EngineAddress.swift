@@ -1,4 +1,5 @@
 import EngineTypes
+import OSSupport
 import SimBase
 
 /// The address of a Docker engine.
@@ -19,30 +20,40 @@ package enum EngineAddress: Sendable, Equatable {
       return
     }
     let authority = rest.prefix { $0 != "/" }
-    let colon = authority.hasSuffix("]") ? nil : authority.lastIndex(of: ":")
-    let name = String(authority[..<(colon ?? authority.endIndex)].filter { $0 != "[" && $0 != "]" })
-    let port = colon.flatMap { UInt16(authority[$0...].dropFirst()) }
-    guard !name.isEmpty, colon == nil || port != nil else { throw error }
+    guard let (name, port) = Self.hostAndPort(in: authority) else { throw error }
     switch scheme {
     case "tcp", "http": self = .tcp(host: name, port: port ?? 2_375)
     case "ssh":
-      // Source: docker/cli `cli/connhelper`. The remote shell parses the arguments again, so the path is restricted.
-      let path = rest.dropFirst(authority.count)
-      guard path.allSatisfy({ $0.isLetter || $0.isNumber || "/._-".contains($0) }) else { throw error }
+      // Source: docker/cli `cli/connhelper`. The remote shell parses the arguments again, so the path is quoted.
+      if rest.contains(where: "?#".contains) { throw error }
+      let path = PercentEncoding.decodeText(rest.dropFirst(authority.count))
       let options = ["-o", "ConnectTimeout=30", "-T"] + (port.map { ["-p", String($0)] } ?? [])
-      let docker = ["docker"] + (path.count > 1 ? ["--host", "unix://" + path] : []) + ["system", "dial-stdio"]
-      self = .command(["ssh"] + options + ["--", name] + docker)
+      let docker =
+        ["docker"] + (path.count > 1 ? ["--host", ("unix://" + path).shellWord] : []) + ["system", "dial-stdio"]
+      self = .command(["ssh"] + options + ["--", PercentEncoding.decodeText(name)] + docker)
     default: throw error
     }
   }
 
-  var hostHeader: String { if case .tcp(let host, let port) = self { "\(host):\(port)" } else { "api.moby.localhost" } }
+  /// Splits `HOST`, `HOST:PORT` or `[IPV6]:PORT`; nil if the host is empty or the port is invalid.
+  static func hostAndPort(in authority: Substring) -> (host: String, port: UInt16?)? {
+    let colon = authority.hasSuffix("]") ? nil : authority.lastIndex(of: ":")
+    let name = String(authority[..<(colon ?? authority.endIndex)].filter { $0 != "[" && $0 != "]" })
+    let port = colon.flatMap { UInt16(authority[$0...].dropFirst()) }
+    return name.isEmpty || colon != nil && port == nil ? nil : (name, port)
+  }
+
+  var hostHeader: String {
+    guard case .tcp(let host, let port) = self else { return "api.moby.localhost" }
+    return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+  }
 
   /// The address as Go's dial errors show it.
   var dialText: String {
     switch self {
     case .unix(let path): "unix \(path)"
-    case .tcp(let host, let port): "tcp \(host == "localhost" ? "127.0.0.1" : host):\(port)"
+    case .tcp("localhost", let port): "tcp 127.0.0.1:\(port)"
+    case .tcp: "tcp \(hostHeader)"
     case .command(let commandLine): "`\(commandLine.joined(separator: " "))`"
     }
   }

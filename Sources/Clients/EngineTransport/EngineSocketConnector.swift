@@ -16,8 +16,14 @@ import TLS
 /// Its state is accessed only on `loop`.
 package final class EngineSocketConnector: @unchecked Sendable {
   let address: EngineAddress
+  private let route: EngineRoute
   private let tls: TLSContext?
   private var idle: EngineConnectionHandler?
+  private var idleSince: NIODeadline = .distantPast
+
+  /// A gateway may drop a TCP connection that is idle for longer, and a write on that could not be repeated.
+  private static let idleLimit: TimeAmount = .seconds(30)
+  private static let keepAliveSeconds: SocketOptionValue = 15
 
   /// The event loop shared by all clients. Its thread blocks all signals, so that they are delivered to other threads.
   static let loop: any EventLoop = {
@@ -31,10 +37,12 @@ package final class EngineSocketConnector: @unchecked Sendable {
 
   /// Creates a connector. With credentials, TCP connections use TLS. If `verifying` is false, any server certificate is
   /// accepted.
-  package init(_ address: EngineAddress, credentials: DockerTLSCredentials? = nil, verifying: Bool = true)
-    throws(EngineUnreachableError)
-  {
+  package init(
+    _ address: EngineAddress, route: EngineRoute? = nil, credentials: DockerTLSCredentials? = nil,
+    verifying: Bool = true
+  ) throws(EngineUnreachableError) {
     self.address = address
+    self.route = route ?? EngineRoute()
     guard let credentials, case .tcp = address else {
       tls = nil
       return
@@ -52,42 +60,80 @@ package final class EngineSocketConnector: @unchecked Sendable {
     throws(EngineUnreachableError)
     -> any InFlightHTTPRequest
   {
-    let texts = [request.method, request.target] + request.headers.flatMap { [$0.name, $0.value] }
+    let sent = addressed(request)
+    let texts = [sent.method, sent.target] + sent.headers.flatMap { [$0.name, $0.value] }
     if texts.contains(where: { $0.utf8.contains { $0 == 0x0A || $0 == 0x0D } })
-      || request.headers.contains(where: { !$0.name.allSatisfy(\.isASCII) })
+      || sent.headers.contains(where: { !$0.name.allSatisfy(\.isASCII) })
     {
       throw EngineUnreachableError(reason: "net/http: invalid header field value")
     }
     return SocketHTTPRequest(request, to: self, waking: wakeup)
   }
 
-  func takeIdleConnection() -> EngineConnectionHandler? { idle.take().flatMap { $0.channel.isActive ? $0 : nil } }
+  /// Returns a request with the path and the headers that lead it to the engine.
+  package func addressed(_ request: EngineRequest) -> EngineRequest {
+    route.apply(to: request, host: address.hostHeader, usesTLS: tls != nil)
+  }
+
+  func takeIdleConnection(for request: EngineRequest) -> EngineConnectionHandler? {
+    guard route.sharesConnections(with: request), let connection = idle.take() else { return nil }
+    if case .tcp = address, NIODeadline.now() - idleSince > Self.idleLimit {
+      connection.channel.close(promise: nil)
+      return nil
+    }
+    return connection.channel.isActive ? connection : nil
+  }
 
   func keepIdleConnectionForReuse(_ connection: EngineConnectionHandler) {
     idle?.channel.close(promise: nil)
     idle = connection
+    idleSince = .now()
   }
 
-  func connect(completion use: @escaping (Result<EngineConnectionHandler, EngineUnreachableError>) -> Void) {
-    openChannel(using: ClientBootstrap(group: Self.loop)).assumeIsolated().flatMapThrowing {
+  func connect(
+    for request: EngineRequest,
+    completion use: @escaping (Result<EngineConnectionHandler, EngineUnreachableError>) -> Void
+  ) {
+    openChannel(for: request, using: ClientBootstrap(group: Self.loop)).assumeIsolated().flatMapThrowing {
       try EngineConnectionHandler($0)
     }
-    .whenComplete { [self] in use($0.mapError(makeUnreachableError)) }
+    .whenComplete { [self] result in use(result.mapError { makeUnreachableError(from: $0) }) }
   }
 
-  /// Opens a new connection, on which nothing has been sent but the TLS handshake. Any thread may call it.
-  package func openChannel(using bootstrap: ClientBootstrap) -> EventLoopFuture<any Channel> {
-    dial(bootstrap.channelOption(.allowRemoteHalfClosure, value: true).channelOption(.autoRead, value: true))
+  /// Opens a new connection for a request, which is not sent yet. Any thread may call it.
+  package func openChannel(for request: EngineRequest, using bootstrap: ClientBootstrap) -> EventLoopFuture<any Channel>
+  {
+    let proxy = route.proxy(for: request)
+    let peer = proxy.map { EngineAddress.tcp(host: $0.host, port: $0.port) } ?? address
+    let reading = bootstrap.channelOption(.allowRemoteHalfClosure, value: true).channelOption(.autoRead, value: true)
+    return dial(peer, using: reading)
+      .flatMap { [self] channel in
+        guard let proxy, tls != nil else { return channel.eventLoop.makeSucceededFuture(channel) }
+        return ProxyTunnelHandler.openTunnel(to: address.hostHeader, through: proxy, on: channel)
+      }
       .flatMap { [self] in startTLSIfNeeded($0) }
-      .flatMapErrorThrowing { [self] in throw makeUnreachableError(from: $0) }
+      .flatMapErrorThrowing { [self] in throw makeUnreachableError(from: $0, proxy: proxy == nil ? nil : peer) }
   }
 
-  private func dial(_ bootstrap: ClientBootstrap) -> EventLoopFuture<any Channel> {
-    switch address {
+  /// Makes the kernel probe a silent connection, so that a stream from a machine that is gone comes to an end.
+  private static func enablingKeepAlive(_ bootstrap: ClientBootstrap) -> ClientBootstrap {
+    #if canImport(Darwin)
+      let idleOption = TCP_KEEPALIVE
+    #else
+      let idleOption = TCP_KEEPIDLE
+    #endif
+    return bootstrap.channelOption(.socketOption(.so_keepalive), value: 1)
+      .channelOption(.tcpOption(NIOBSDSocket.Option(rawValue: idleOption)), value: keepAliveSeconds)
+      .channelOption(.tcpOption(NIOBSDSocket.Option(rawValue: TCP_KEEPINTVL)), value: keepAliveSeconds)
+  }
+
+  private func dial(_ peer: EngineAddress, using bootstrap: ClientBootstrap) -> EventLoopFuture<any Channel> {
+    switch peer {
     case .unix(let path): return bootstrap.connect(unixDomainSocketPath: path)
     case .tcp(let host, let port):
+      let probing = Self.enablingKeepAlive(bootstrap)
       let numeric = try? SocketAddress(ipAddress: host == "localhost" ? "127.0.0.1" : host, port: Int(port))
-      return numeric.map { bootstrap.connect(to: $0) } ?? bootstrap.connect(host: host, port: Int(port))
+      return numeric.map { probing.connect(to: $0) } ?? probing.connect(host: host, port: Int(port))
     case .command(let commandLine):
       do {
         let (socket, errors, child) = try ChildProcess.spawnConnectedToSocket(commandLine: commandLine)
@@ -114,7 +160,7 @@ package final class EngineSocketConnector: @unchecked Sendable {
     return handshake.futureResult.map { channel }
   }
 
-  private func makeUnreachableError(from error: any Error) -> EngineUnreachableError {
+  private func makeUnreachableError(from error: any Error, proxy: EngineAddress? = nil) -> EngineUnreachableError {
     if let error = error as? EngineUnreachableError { return error }
     if let error = error as? TLSError { return EngineUnreachableError(reason: error.reason) }
     let cause = (error as? NIOConnectionError)?.connectionErrors.first?.error ?? error
@@ -126,7 +172,9 @@ package final class EngineSocketConnector: @unchecked Sendable {
       case is ChannelError: "i/o timeout"
       default: "\(cause)"
       }
-    return EngineUnreachableError(reason: "dial \(address.dialText): \(message)")
+    guard let proxy else { return EngineUnreachableError(reason: "dial \(address.dialText): \(message)") }
+    return EngineUnreachableError(
+      reason: "proxyconnect tcp: dial \(proxy.dialText): \(message); NO_PROXY lists the hosts that need no proxy")
   }
 }
 

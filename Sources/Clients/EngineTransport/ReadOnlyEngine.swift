@@ -29,7 +29,7 @@ package final class ReadOnlyEngine {
       let endpoint: DockerEndpoint =
         if let address { try DockerEndpoint(host: address) } else { try settings.endpoint(ofContext: context) }
       host = endpoint.host.printable
-      connector = try endpoint.makeConnector()
+      connector = try endpoint.makeConnector(settings: settings)
     } catch { throw .refused(error.clause + ".") }
   }
 

@@ -22,14 +22,16 @@ final class SocketHTTPRequest: InFlightHTTPRequest, @unchecked Sendable {
   private let wakeup: BinarySemaphore
   // Accessed only on the event loop.
   private var connection: EngineConnectionHandler?
+  /// The request, while it may be repeated on a new connection.
   private var retry: EngineRequest?
 
   init(_ request: EngineRequest, to endpoint: EngineSocketConnector, waking wakeup: BinarySemaphore) {
     self.endpoint = endpoint
     self.wakeup = wakeup
     EngineSocketConnector.loop.execute { [self] in
-      guard let idleConnection = endpoint.takeIdleConnection() else { return connect(for: request) }
-      retry = request
+      guard let idleConnection = endpoint.takeIdleConnection(for: request) else { return connect(for: request) }
+      // The engine may act on a write although its answer is lost (RFC 9110, 9.2.2).
+      if ["GET", "HEAD"].contains(request.method) { retry = request }
       send(request, on: idleConnection)
     }
   }
@@ -77,7 +79,7 @@ final class SocketHTTPRequest: InFlightHTTPRequest, @unchecked Sendable {
   // MARK: On the event loop
 
   private func connect(for request: EngineRequest) {
-    endpoint.connect { [self] result in
+    endpoint.connect(for: request) { [self] result in
       switch result {
       case .success(let connection): send(request, on: connection)
       case .failure(let error): finishResponse(with: .failure(error))
@@ -94,7 +96,7 @@ final class SocketHTTPRequest: InFlightHTTPRequest, @unchecked Sendable {
       self?.updateStateAndWakeWaiter { $0.head = head }
     }
     connection.http.onEnd = { [weak self] in self?.finishResponse(with: .success(()), keepingConnection: $0) }
-    connection.http.send(request, host: endpoint.address.hostHeader)
+    connection.http.send(endpoint.addressed(request), host: endpoint.address.hostHeader)
   }
 
   func receive(_ bytes: ByteBuffer) {
@@ -116,7 +118,7 @@ final class SocketHTTPRequest: InFlightHTTPRequest, @unchecked Sendable {
         connection.channel.close(promise: nil)
       }
     }
-    // The server may have closed the reused connection while it was idle, so the request is retried on a new one.
+    // The server may have closed the reused connection while it was idle, so a read is retried on a new one.
     if let request = retry.take(), end == nil { return connect(for: request) }
     updateStateAndWakeWaiter { $0.end = $0.end ?? result }
   }

@@ -1,6 +1,12 @@
 import Crypto
 import SimBase
 
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
 /// A TLS failure, worded like Go's `crypto/tls` where Go has an equivalent.
 package struct TLSError: Error, Equatable {
   package let reason: String
@@ -28,7 +34,7 @@ package struct TLSError: Error, Equatable {
   ///
   /// Source: Go `crypto/x509/verify.go` (`HostnameError`).
   static func hostnameMismatch(expectedHost peer: String, certificate: [UInt8]) -> TLSError {
-    let isAddress = IPv4Address(peer) != nil
+    let isAddress = TLSSession.isIPAddress(peer)
     let valid = subjectAlternativeNames(in: certificate, listingIPsInsteadOfDNSNames: isAddress)
     let what =
       if valid.isEmpty {
@@ -41,6 +47,13 @@ package struct TLSError: Error, Equatable {
     return TLSError(reason: "tls: failed to verify certificate: x509: \(what)")
   }
 
+  private static func text(ofAddress bytes: [UInt8]) -> String {
+    guard bytes.count == 16 else { return bytes.map(String.init).joined(separator: ".") }
+    var buffer = [CChar](repeating: 0, count: Int(INET6_ADDRSTRLEN))
+    inet_ntop(AF_INET6, bytes, &buffer, socklen_t(INET6_ADDRSTRLEN))
+    return String(decoding: buffer.prefix { $0 != 0 }.map { UInt8(bitPattern: $0) }, as: UTF8.self)
+  }
+
   private static func subjectAlternativeNames(in certificate: [UInt8], listingIPsInsteadOfDNSNames addresses: Bool)
     -> [String]
   {
@@ -49,7 +62,7 @@ package struct TLSError: Error, Equatable {
     let names = extensions.first { $0.parts.first.map { Array($0.encoding) } == DER.subjectAlternativeName }
     let all = names?.parts.last.flatMap { DERValue(Array($0.content)) }?.parts ?? []
     return all.filter { $0.tag == (addresses ? 0x87 : 0x82) }.map { name in
-      addresses ? name.content.map(String.init).joined(separator: ".") : String(decoding: name.content, as: UTF8.self)
+      addresses ? text(ofAddress: Array(name.content)) : String(decoding: name.content, as: UTF8.self)
     }
   }
 }

@@ -40,13 +40,15 @@ package final class TLSSession {
     case .server, .webServer: library.accept(handle)
     case .client:
       // SSL_CTRL_SET_TLSEXT_HOSTNAME, which is for names only.
-      if IPv4Address(peer) == nil {
+      if !Self.isIPAddress(peer) {
         _ = peer.withCString { library.controlConnection(handle, 55, 0, UnsafeMutableRawPointer(mutating: $0)) }
       }
       library.connect(handle)
       continueHandshake()
     }
   }
+
+  static func isIPAddress(_ host: String) -> Bool { IPv4Address(host) != nil || host.contains(":") }
 
   // `SSL_free` also frees the two BIOs.
   deinit { library.freeConnection(handle) }
@@ -151,7 +153,7 @@ package final class TLSSession {
     let certificate = library.peerCertificate(handle)
     defer { library.freeCertificate(certificate) }
     let isRight =
-      IPv4Address(peer) == nil
+      !Self.isIPAddress(peer)
       // X509_CHECK_FLAG_NEVER_CHECK_SUBJECT: only the list of names counts, as in Go.
       ? library.checkName(certificate, peer, 0, 0x20, nil) == 1 : library.checkAddress(certificate, peer, 0) == 1
     if isRight { return nil }

@@ -6,8 +6,10 @@ struct SwarmListing {
   let nodes: [JSON]
   let services: [JSON]
   var networks: [JSON]
-  let secrets: [JSON]
-  let configs: [JSON]
+  var secrets: [JSON] = []
+  var configs: [JSON] = []
+  /// The lists that a gateway forbids: `secrets`, `configs` or both.
+  var forbiddenLists: [String] = []
   var tasks: [JSON] = []
 
   /// Names an object that differs from an earlier listing, such as `service web`; nil if none does.
@@ -58,6 +60,16 @@ struct SwarmListing {
     }
   }
 
+  /// Describes the secrets or configs that services use, from their references. `kind` is `Secret` or `Config`.
+  func objectsInUse(ofKind kind: String) -> [JSON] {
+    var objects = SortedMap<String, JSON>()
+    for reference in services.flatMap({ $0["Spec"]["TaskTemplate"]["ContainerSpec"][kind + "s"].array ?? [] }) {
+      let id = reference[kind + "ID"]
+      objects[id.text] = ["ID": id, "Spec": ["Name": reference[kind + "Name"]]]
+    }
+    return objects.map(\.value)
+  }
+
   /// Describes a network from a task that is attached to it; nil if there is no such task.
   func networkOfTasks(id: String) -> JSON? {
     let attached = tasks.lazy.flatMap { $0["NetworksAttachments"].array ?? [] }.map { $0["Network"] }
@@ -77,7 +89,10 @@ struct SwarmListing {
       if !names.isEmpty { lines.append("\(text): \(names.prefix(5).joined(separator: ", "))\(rest).") }
     }
     if !secrets.isEmpty { lines.append("The content of secrets.") }
-    if !configs.isEmpty, !includesConfigs {
+    for list in forbiddenLists {
+      lines.append("The labels and content of \(list), and those that no service uses: listing them is forbidden.")
+    }
+    if !configs.isEmpty, !includesConfigs, !forbiddenLists.contains("configs") {
       lines.append("The content of configs, such as a proxy's routes; `capture --with-configs` adds it.")
     }
     addLine(

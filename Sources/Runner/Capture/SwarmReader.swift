@@ -91,9 +91,20 @@ package struct SwarmReader {
   }
 
   private func listAllButTasks() throws(LabError) -> SwarmListing {
-    SwarmListing(
-      nodes: try list("/nodes"), services: try list("/services"), networks: try list("/networks"),
-      secrets: try list("/secrets"), configs: try list("/configs"))
+    var listing = SwarmListing(
+      nodes: try list("/nodes"), services: try list("/services"), networks: try list("/networks"))
+    // A gateway may forbid these two lists. The services still name the objects that they use.
+    for (name, kind, objects) in [("secrets", "Secret", \SwarmListing.secrets), ("configs", "Config", \.configs)] {
+      let path = "/" + name
+      let response = try get(path)
+      if [401, 403].contains(response.status) {
+        listing.forbiddenLists.append(name)
+        listing[keyPath: objects] = listing.objectsInUse(ofKind: kind)
+      } else {
+        listing[keyPath: objects] = try list(in: response, from: path)
+      }
+    }
+    return listing
   }
 
   /// Returns the networks of swarm scope. The swarm has IDs of its own for `host` and `bridge`, which are not listed.
@@ -130,20 +141,23 @@ package struct SwarmReader {
     return images.map(\.value)
   }
 
-  private func list(_ path: String) throws(LabError) -> [JSON] {
-    let answer = try fetch(path)
+  private func list(_ path: String) throws(LabError) -> [JSON] { try list(in: get(path), from: path) }
+
+  private func list(in response: EngineResponse, from path: String) throws(LabError) -> [JSON] {
+    let answer = try parse(response, from: path)
     guard answer.isNull || answer.array != nil else { throw refusal(of: path, message: "the answer is not a list") }
     return answer.array ?? []
   }
 
-  private func fetch(_ path: String) throws(LabError) -> JSON {
-    let response = try get(path)
-    let answer = try? JSON.parse(response.body)
+  private func fetch(_ path: String) throws(LabError) -> JSON { try parse(get(path), from: path) }
+
+  private func parse(_ response: EngineResponse, from path: String) throws(LabError) -> JSON {
     guard response.status == 200 else {
-      let text = answer?["message"].string ?? String(decoding: response.body.prefix(100), as: UTF8.self)
-      throw refusal(of: path, message: "status \(response.status), \(text.trimmed())")
+      throw refusal(of: path, message: "status \(response.status), \(response.errorText)")
     }
-    guard let answer else { throw refusal(of: path, message: "the answer is cut short, or is not JSON") }
+    guard let answer = try? JSON.parse(response.body) else {
+      throw refusal(of: path, message: "the answer is cut short, or is not JSON")
+    }
     return answer
   }
 

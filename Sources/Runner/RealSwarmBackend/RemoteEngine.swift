@@ -67,8 +67,7 @@ final class RemoteEngine {
     let answer = (try? JSON.parse(response.body)) ?? .null
     if response.status < 400 { return answer }
     if response.status == 404 { return .null }
-    throw EngineUnreachableError(
-      reason: answer["message"].string ?? String(decoding: response.body.prefix(200), as: UTF8.self).trimmed())
+    throw EngineUnreachableError(reason: response.errorText)
   }
 
   /// The `Swarm` section of the engine's current `/info`; `null` if it does not respond within five seconds.

@@ -41,11 +41,11 @@ final class RealEngineConnection: Sendable {
     do {
       let stream = try await DuplexStream(on: loop) { bootstrap in
         // Only the TLS handshake reads unasked.
-        session.connector.openChannel(using: bootstrap).flatMap { channel in
+        session.connector.openChannel(for: request, using: bootstrap).flatMap { channel in
           channel.setOption(.autoRead, value: false).map { channel }
         }
       }
-      return (stream, try await stream.send(session.version.apply(to: request)))
+      return (stream, try await stream.send(session.connector.addressed(session.version.apply(to: request))))
     } catch let error as EngineUnreachableError { throw describe(error) }
   }
 
