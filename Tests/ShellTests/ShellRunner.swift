@@ -94,7 +94,7 @@ final class ShellRunner {
       send(.ended(id, status: answer.status))
     case .feed(let id, let bytes): fed[id, default: []] += bytes
     case .endFeed(let id): fullyFed.insert(id)
-    case .signal, .exit: break
+    case .signal, .exit, .notModelled: break
     }
   }
 

@@ -115,7 +115,16 @@ final class ReplayingCLIHost: CLIHost {
   func writeFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
     recordNetworkAction(.save(path: resolveAgainstWorkingDirectory(path), bytes))
   }
-  func makeFolder(_ path: String) throws(HostFileError) {}
+
+  func replaceFile(_ path: String, contents bytes: [UInt8]) throws(HostFileError) {
+    try makeFolder(FileTree.parentDirectory(of: resolveAgainstWorkingDirectory(path)))
+    try writeFile(path, contents: bytes)
+  }
+
+  func makeFolder(_ path: String) throws(HostFileError) {
+    recordNetworkAction(.makeFolder(resolveAgainstWorkingDirectory(path)))
+  }
+
   func fileMode(_ path: String) -> UInt16? {
     if isFolder(path) { return 0o755 }
     return fileExists(path) ? 0o644 : nil

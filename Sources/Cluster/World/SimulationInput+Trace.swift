@@ -139,7 +139,7 @@ extension NetworkProgramAction {
     case .reset: hasher.mixEnumCase("reset")
     case .echo(let number, let address, let hops, _):
       hasher.mixEnumCase("echo \(number) \(hops)", values: UInt64(address.raw))
-    case .ask, .balanced, .readInput, .write, .save, .exit: break
+    case .ask, .balanced, .readInput, .write, .save, .makeFolder, .exit: break
     }
   }
 }

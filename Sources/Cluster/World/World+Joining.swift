@@ -12,7 +12,7 @@ extension World {
     let found = remotes.map { remote in
       let parts = (remote.string ?? "").split(separator: ":", omittingEmptySubsequences: false)
       guard let name = parts.first.map(String.init), IPv4Address(name) == nil,
-        let address = resolveMachineName(name, seenFrom: host)
+        let address = resolveHostName(name, on: host)
       else { return remote }
       return JSON.string(([address.description] + parts.dropFirst().map(String.init)).joined(separator: ":"))
     }

@@ -36,8 +36,8 @@ extension World {
     if plan.engine.captured?.value.registries.contains(call.address) == true {
       return callExternalRegistry(call, from: host)
     }
-    let isSelf = name == "localhost" || name.hasPrefix("127.")
-    let owner = IPv4Address(name) ?? resolveMachineName(name, seenFrom: host)
+    let owner = IPv4Address(name) ?? resolveHostName(name, on: host)
+    let isSelf = name == "localhost" || name.hasPrefix("127.") || owner?.isLoopback == true
     guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
       // A name without a dot cannot be an internet host.
       return name.contains(".") ? callExternalRegistry(call, from: host) : .unknownHost

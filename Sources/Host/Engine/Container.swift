@@ -11,6 +11,10 @@ public struct TaskIdentity: Hashable, Sendable {
   public var taskID: String
   /// The task's name, which is also the container's initial name.
   public var taskName: String
+  // These two concern only a container's first run, which does not outlive its engine. They are not stored.
+  public var isJob = false
+  /// Whether the swarm replaces the task even if it exits with 0.
+  public var restartsAfterSuccess = true
 
   public init(nodeID: String, serviceID: String, serviceName: String, taskID: String, taskName: String) {
     self.nodeID = nodeID

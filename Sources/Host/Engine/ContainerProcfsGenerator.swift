@@ -1,6 +1,8 @@
 import EngineTypes
 import Shell
 import SimBase
+import SimSockets
+import Workloads
 
 /// The data from which a container's `/proc` and `/sys` are generated.
 ///
@@ -22,14 +24,19 @@ struct ContainerProcfsGenerator: Sendable {
   let isDiskFull: Bool
   let now: Instant
 
-  /// The generated files of the container's `/proc` and `/sys`.
-  var files: ProcAndSysFiles {
-    ProcAndSysFiles(isWritable: host.value.isPrivileged) {
+  /// Returns the generated files of the container's `/proc` and `/sys`.
+  ///
+  /// - Parameter processes: the container's processes, apart from those of the shell that reads the files.
+  func files(processes: [ProcAndSysFiles.Process], ports: [ContainerPort]) -> ProcAndSysFiles {
+    ProcAndSysFiles(isWritable: host.value.isPrivileged) { shellProcesses in
       var tree = FileTree()
-      let folders = [
+      var folders = [
         ("/proc/", machine), ("/proc/1/", process), ("/proc/self/", process), ("/proc/sys/", settings),
-        ("/sys/fs/cgroup/", controlGroups),
+        ("/proc/net/", Self.socketTables(for: ports)), ("/sys/fs/cgroup/", controlGroups),
       ]
+      for other in processes + shellProcesses where other.processID != 1 {
+        folders.append(("/proc/\(other.processID)/", Self.files(of: other)))
+      }
       for (folder, files) in folders {
         for (name, text) in files {
           try? tree.makeDirectory(FileTree.parentDirectory(of: folder + name), createsParents: true, at: now)
@@ -53,7 +60,7 @@ struct ContainerProcfsGenerator: Sendable {
 
   private var process: SortedMap<String, String> {
     let commandLine = (hasInit ? ["/sbin/docker-init", "--"] : []) + config.value.commandLine
-    let name = String(commandLine.first?.split(separator: "/").last?.prefix(15) ?? "")
+    let name = String(ProcessListRow.programName(in: commandLine.joined(separator: " ")).prefix(15))
     let bound = host.value.capabilities
     let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
     let sets: [(String, LinuxCapabilities)] = [("Inh", []), ("Prm", held), ("Eff", held), ("Bnd", bound), ("Amb", [])]
@@ -67,6 +74,28 @@ struct ContainerProcfsGenerator: Sendable {
       "mounts": MountTable(self).procText,
       "status": "Name:\t\(name)\nState:\tS (sleeping)\nPid:\t1\nPPid:\t0" + powers.joined(),
     ]
+  }
+
+  private static func files(of process: ProcAndSysFiles.Process) -> SortedMap<String, String> {
+    let name = String(ProcessListRow.programName(in: process.command).prefix(15))
+    return [
+      "cmdline": process.command.replacing(" ", with: "\0") + "\0", "comm": name,
+      "status": "Name:\t\(name)\nState:\tS (sleeping)\nPid:\t\(process.processID)",
+    ]
+  }
+
+  /// Returns `tcp`, `udp` and their IPv6 twins. Every server listens on 0.0.0.0, and no connection is listed.
+  private static func socketTables(for ports: [ContainerPort]) -> SortedMap<String, String> {
+    let heading = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode"
+    var tables: SortedMap<String, String> = ["tcp": heading, "tcp6": heading, "udp": heading, "udp6": heading]
+    for (index, port) in ports.enumerated() {
+      let number = String(port.number, radix: 16, uppercase: true).rightAligned(toWidth: 4, paddingWith: "0")
+      let state = port.transport == .tcp ? "0A" : "07"
+      tables[port.transport == .tcp ? "tcp" : "udp", default: heading] +=
+        "\n\(String(index).rightAligned(toWidth: 4)): 00000000:\(number) 00000000:0000 \(state) 00000000:00000000 "
+        + "00:00000000 00000000     0        0 \(10_000 + index) 1 0000000000000000 100 0 0 10 0"
+    }
+    return tables
   }
 
   private var settings: SortedMap<String, String> {
@@ -104,6 +133,15 @@ struct ContainerProcfsGenerator: Sendable {
 }
 
 extension Engine {
+  /// Returns a container's `/proc` and `/sys`, as one of its processes sees them.
+  func procAndSysFiles(of containerNumber: ContainerNumber, readBy reader: ContainerProcessKey, at now: Instant)
+    -> ProcAndSysFiles
+  {
+    let rows = processRows(of: containerNumber, except: reader).prefix(ProcAndSysFiles.maxProcesses)
+    return procfsInfo(of: containerNumber, at: now).files(
+      processes: rows.map { ($0.containerPID, $0.command) }, ports: listeningPorts(of: containerNumber))
+  }
+
   /// Returns the data from which a container's `/proc`, `/sys` and mount table are generated.
   func procfsInfo(of containerNumber: ContainerNumber, at now: Instant) -> ContainerProcfsGenerator {
     let container = disk.containers[existing: containerNumber]

@@ -41,10 +41,17 @@ extension Engine {
   public func processes(of key: ContainerReference) throws(EngineError) -> [ProcessListRow] {
     let number = try findContainerNumber(key)
     let container = disk.containers[existing: number]
-    guard let run = memory.running[number], container.state.isRunning else { throw .notRunning(container.id) }
+    guard memory.running.contains(number), container.state.isRunning else { throw .notRunning(container.id) }
+    return processRows(of: number, except: nil)
+  }
+
+  /// Returns a container's processes, without those of one of its shells.
+  func processRows(of number: ContainerNumber, except omitted: ContainerProcessKey?) -> [ProcessListRow] {
+    guard let run = memory.running[number] else { return [] }
+    let container = disk.containers[existing: number]
     let base = container.state.pid
     let started = container.state.startedAt ?? .zero
-    let own = run.process?.processes ?? []
+    let own = omitted == .main(number) ? [] : run.process?.processes ?? []
     let title = container.config.value.commandLine.joined(separator: " ")
     // An init process comes first, and the container's own after it.
     let hasInit = usesInitProcess(container)
@@ -60,14 +67,25 @@ extension Engine {
           containerPID: 1 + shift, pid: hasInit ? base + pidOffset + shift : base, command: title, started: started))
     }
     for process in own {
-      let inside = process.processID + shift
+      // A child keeps the ID that its shell knows it by, since a script may have stored that in a file.
+      let inside = process.processID == 1 ? 1 + shift : process.processID
       rows.append(
         ProcessListRow(
           containerPID: inside, pid: base + pidOffset + inside - 1, command: process.command, started: started)
       )
     }
+    for (id, program) in memory.programs where program.container == number && program.role == .daemon {
+      // A daemon has left its shell, whose process IDs stay well below this range.
+      let inside = 20_000 + id.number % 10_000
+      rows.append(
+        ProcessListRow(containerPID: inside, pid: base + pidOffset + inside, command: program.title, started: started))
+    }
+    for process in omitted == .probe(number) ? [] : run.probe?.process?.processes ?? [] {
+      let pid = base + pidOffset + process.processID
+      rows.append(ProcessListRow(containerPID: process.processID, pid: pid, command: process.command, started: started))
+    }
     for index in rows.indices { rows[index].user = Int(run.process?.user ?? 0) }
-    for (_, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 {
+    for (key, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 && omitted != .exec(key) {
       for process in exec.process?.processes ?? [] {
         rows.append(
           ProcessListRow(
@@ -79,9 +97,10 @@ extension Engine {
     return rows
   }
 
-  mutating func runBuiltinCommand(_ command: ExternalCommand, of containerNumber: ContainerNumber, at now: Instant)
-    -> BuiltinCommandResult?
-  {
+  /// Runs a command that needs only its container's state. Returns nil for any other command.
+  mutating func runBuiltinCommand(
+    _ command: ExternalCommand, for owner: ContainerProcessKey, in containerNumber: ContainerNumber, at now: Instant
+  ) -> BuiltinCommandResult? {
     let arguments = command.arguments
     let container = disk.containers[existing: containerNumber]
     let name = arguments.first?.split(separator: "/").last.map(String.init) ?? ""
@@ -98,6 +117,8 @@ extension Engine {
         return nil
       }
       return BuiltinCommandResult(code: 1, error: "ping: permission denied (are you root?)\n")
+    case "kill" where arguments.dropFirst().first == "-0":
+      return ProcessListing(rows: visibleProcesses(in: container), files: FileTree()).probe(arguments.dropFirst(2))
     case "apk", "apt", "apt-get":
       return runPackageManager(named: name, arguments: arguments.dropFirst(), of: containerNumber, at: now)
     case "ip", "ifconfig", "route", "arp":
@@ -110,15 +131,29 @@ extension Engine {
       return simulateKnownHealthCheck(arguments, of: containerNumber)
     }
     // A health check must not fail because of what the lab lacks. Without a result, it follows the server's state.
-    let isHealthCheck = memory.running[containerNumber]?.probe?.command.contains { $0.includes(name) } ?? false
+    let isHealthCheck = owner == .probe(containerNumber)
     do {
       let result = try runInspectionTool(tool, command: command, of: containerNumber, at: now)
-      // The lab does not know which processes a server starts.
-      let mayLackProcess =
-        result.code == 1 && [.pgrep, .ps].contains(tool) && memory.running[containerNumber]?.process?.isServing == true
-      return isHealthCheck && mayLackProcess ? nil : result
+      guard isHealthCheck, mayMissServerProcess(tool, arguments: arguments, in: containerNumber) else { return result }
+      if tool == .ps, command.isResultExamined {
+        updateScriptGaps(of: owner) { $0.excuse = $0.excuse ?? "the processes that a server starts are not modelled" }
+      }
+      return result.code == 1 ? nil : result
     } catch {
       return isHealthCheck ? nil : BuiltinCommandResult(code: 1, error: tool.refusal(error))
+    }
+  }
+
+  /// Returns whether a tool looks for a process that the real server may have started. The lab knows only the first.
+  private func mayMissServerProcess(_ tool: InspectionTool, arguments: [String], in containerNumber: ContainerNumber)
+    -> Bool
+  {
+    guard [.pgrep, .pidof, .ps].contains(tool), runsModelledServer(containerNumber) else { return false }
+    let persona = lookUpPersonaReadOnly(of: containerNumber)
+    // Erlang's processes have names of their own.
+    guard tool == .pidof, !persona.usesGenericServer, !persona.hasTool(named: "erl") else { return true }
+    return arguments.dropFirst().contains { name in
+      persona.hasTool(named: name) || persona.binaries.contains { $0.names.contains(name) }
     }
   }
 
@@ -154,6 +189,7 @@ extension Engine {
     case .hostname: return runHostname(options, in: container)
     case .ps: return try processes.runPs(options)
     case .pgrep: return processes.runPgrep(options)
+    case .pidof: return processes.runPidof(options)
     case .top:
       if options.number("n") ?? 1 > 1 { throw .notModelled("more than one screen") }
       // Print only the first screen: later refreshes would differ only in the time.

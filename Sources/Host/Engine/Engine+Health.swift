@@ -15,6 +15,7 @@ struct HealthProbe: Sendable {
   var output: [UInt8] = []
   /// A command that this health probe tried to run but the simulator does not support; nil if there was none.
   var missingFeature: String?
+  var gaps = ScriptGaps()
   /// The maximum number of output bytes reported. Source: moby/moby `daemon/health.go` (`maxOutputLen`).
   static let outputLimit = 4_096
 
@@ -118,7 +119,8 @@ extension Engine {
       }
       setting.isInit = false
       setting.isMain = false
-      setting.processID = 7
+      // Far from the IDs of the main process's children, which the check may be looking for.
+      setting.processID = 31_000
       memory.running[existing: containerNumber].probe?.process = SimulatedProcess(launch, setting, at: now)
       requestExecOnRealDocker(
         probe.execID, spec: ExecSpec(probe.command), for: .probe(containerNumber), in: containerNumber)

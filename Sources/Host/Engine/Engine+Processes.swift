@@ -86,7 +86,7 @@ extension Engine {
       return
     }
     var files = usesFiles ? checkOutFiles(of: number, at: now) : Engine.noFiles
-    if usesFiles { files.kernel = procfsInfo(of: number, at: now).files }
+    if usesFiles { files.kernel = procAndSysFiles(of: number, readBy: owner, at: now) }
     switch owner {
     case .main:
       memory.running[existing: number].process?.step(
@@ -143,6 +143,8 @@ extension Engine {
       if reloads, let (number, _) = containerAndUsesFilesFlag(of: owner) {
         reloadReverseProxy(of: number, at: now, into: &out)
       }
+    case .notModelled(let reason, let isInLoopCondition):
+      recordGap(reason, of: owner, mayCauseFailure: true, isInLoopCondition: isInLoopCondition)
     case .ranOutOfMemory:
       if let (number, _) = containerAndUsesFilesFlag(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):
@@ -175,10 +177,13 @@ extension Engine {
     let persona = persona(of: number).value
     if tryStartNodeAdminCommand(command, processID: external, for: owner, in: number) { return [] }
     if !persona.canRunAsExternalCommand(command.arguments) {
-      recordUnrunnableCommand(reason: "\(name): not found", of: owner)
+      if isUnmodelledTool(command.arguments.first ?? "", in: number) {
+        return answerUnmodelledCommand(command, named: name, processID: external, for: owner, in: number)
+      }
+      recordAbsentCommand(named: name, of: owner)
       return [.notFound(external)]
     }
-    if let done = runBuiltinCommand(command, of: number, at: now) {
+    if let done = runBuiltinCommand(command, for: owner, in: number, at: now) {
       var inputs: [ProcessInput] = []
       if !done.output.isEmpty { inputs.append(.wrote(external, .output, Array(done.output.utf8))) }
       if !done.error.isEmpty { inputs.append(.wrote(external, .error, Array(done.error.utf8))) }
@@ -190,15 +195,12 @@ extension Engine {
     if case .main = owner, !command.isLast, persona.isPreparation(command.arguments) {
       return skipPreparation(command, named: name, processID: external, in: number, at: now)
     }
-    recordUnrunnableCommand(reason: "\(name) is not modelled", of: owner)
-    if case .probe = owner { return [.ended(external, fallbackHealthExitCode(of: number))] }
     // An interpreter without arguments reads its program from stdin, which is treated as empty.
-    if persona.isInterpreter(name), command.arguments.count == 1 { return [.ended(external, 0)] }
-    let text =
-      ["nano", "vi", "vim"].contains(name)
-      ? "\(name): editors are not simulated here; use `cat >FILE <<EOF` or `sed -i`, or edit the file outside and `docker cp` it\n"
-      : "\(name): the lab knows this program by its name only, and cannot do what it does\n"
-    return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
+    if owner != .probe(number), persona.isInterpreter(name), command.arguments.count == 1 {
+      recordUnrunnableCommand(reason: "\(name) is not modelled", of: owner)
+      return [.ended(external, 0)]
+    }
+    return answerUnmodelledCommand(command, named: name, processID: external, for: owner, in: number)
   }
 
   private mutating func deliverEventToNetworkCommand(

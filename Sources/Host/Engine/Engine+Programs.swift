@@ -44,6 +44,8 @@ struct RunningNetworkProgram: Sendable {
   var machine: any SimulatedNetworkProgram
   /// The working directory for files that the program saves.
   var directory: String = "/"
+  /// The command line that `ps` shows for a daemon.
+  var title: String = ""
 }
 
 /// Runs the simulated network clients and servers, such as `curl` and nginx, in containers.
@@ -185,10 +187,9 @@ extension Engine {
       return [.wrote(external, .error, Array(text.utf8)), .ended(external, 1)]
     }
     if server?.isDaemon ?? false {
-      _ = stepNetworkProgram(
-        registerNetworkProgram(RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)),
-        event: .started, at: now,
-        into: &out)
+      var daemon = RunningNetworkProgram(container: containerNumber, role: .daemon, machine: machine)
+      daemon.title = command.arguments.joined(separator: " ")
+      _ = stepNetworkProgram(registerNetworkProgram(daemon), event: .started, at: now, into: &out)
       return [.ended(external, 0)]
     }
     let id = registerNetworkProgram(
@@ -354,6 +355,11 @@ extension Engine {
       var files = checkOutFiles(of: containerNumber, at: now)
       try? files.write(
         FileTree.absolutePath(path, from: memory.programs[id]?.directory ?? "/"), contents: bytes, mode: 0o644, at: now)
+      checkInFiles(files, of: containerNumber, at: now)
+    case (.makeFolder(let path), _):
+      recordChange(of: containerNumber)
+      var files = checkOutFiles(of: containerNumber, at: now)
+      try? files.makeDirectory(path, createsParents: true, at: now)
       checkInFiles(files, of: containerNumber, at: now)
     default:
       memory.networkCalls.append(.order(id, in: disk.containers[existing: containerNumber].id, action))

@@ -1,3 +1,4 @@
+import Shell
 import SimBase
 import SimSockets
 import Workloads
@@ -108,7 +109,16 @@ extension Engine {
       memory.nodeViews[id]?.nodeHasModifiedFile(at: "/etc/hosts")
       ?? (container.files != nil && memory.running[number]?.hasStaleFiles == false)
     let text = isWritten ? readFile(at: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
-    for line in (text ?? generateHostsFile(of: container)).split(separator: "\n") {
+    return Self.address(of: name, inHostsFile: text ?? generateHostsFile(of: container))
+  }
+
+  /// Looks up a name in the machine's own `/etc/hosts`.
+  public func resolveUsingMachineHostsFile(_ name: String) -> IPv4Address? {
+    Self.address(of: name, inHostsFile: disk.machineFiles.readText("/etc/hosts") ?? "")
+  }
+
+  private static func address(of name: String, inHostsFile text: String) -> IPv4Address? {
+    for line in text.split(whereSeparator: \.isNewline) {
       let fields = line.prefix { $0 != "#" }.split { $0 == " " || $0 == "\t" }
       guard fields.dropFirst().contains(where: { $0.lowercased() == name.lowercased() }) else { continue }
       if let address = fields.first.flatMap({ IPv4Address(String($0)) }) { return address }

@@ -144,6 +144,7 @@ extension Engine {
       commandLine = interpreter + [path] + commandLine.dropFirst()
       if let launch = try? persona.resolveCommand(commandLine, isMainProcess: isMain) { return launch }
     }
+    if isUnmodelledTool(commandLine.first ?? "", in: containerNumber) { return .command(commandLine) }
     throw refusal
   }
 }

@@ -17,17 +17,19 @@ struct ContainerFallbackState: Sendable {
   var healthCheckReason: String?
   /// Other ways in which the start differed from the real image's.
   var notes: [String] = []
+  var startScript = ScriptGaps()
 
   var gaps: [String] {
     [
-      startReason.map { "its start command cannot run in the lab (\($0)), so a stand-in serves" },
+      startReason.map { "its start command cannot run in the lab (\($0)), so a stand-in serves" }
+        ?? startScript.first.map { "a part of its command cannot run in the lab (\($0))" },
       healthCheckReason.map { "its health check cannot run in the lab (\($0)), so it passes while the server serves" },
     ].compactMap { $0 } + notes
   }
 }
 
-/// Fallbacks for containers whose start command or health check needs a feature that the simulator lacks. They apply to
-/// containers with a `StandInBehavior`.
+/// Fallbacks for containers whose start command or health check needs a feature that the simulator lacks. With a
+/// `StandInBehavior` they apply to anything that is missing, and otherwise only to a known gap (see `ScriptGaps`).
 ///
 /// Such a failure is the simulator's fault, not the user's, so an experiment must not measure it. All other failures
 /// are left unchanged.
@@ -109,6 +111,11 @@ extension Engine {
     let isFromSignal = code > 128
     guard !isFromSignal, canReplaceMainProcessWithServer(of: containerNumber) else { return false }
     let commandLine = disk.containers[existing: containerNumber].config.value.commandLine
+    if standInBehavior(of: containerNumber) == nil {
+      guard let gap = gapThatEndedStartScript(of: containerNumber, exitCode: code) else { return false }
+      replaceMainProcessWithServer(of: containerNumber, reason: gap, at: now)
+      return true
+    }
     let missing = memory.running[existing: containerNumber].substitutions.firstMissingFeature
     guard
       let reason = missing ?? placeholderScriptMessage(for: commandLine, in: containerNumber)
@@ -121,16 +128,21 @@ extension Engine {
   /// Replaces the main process with a simulated server if it is a start script that keeps retrying an unsupported
   /// command.
   mutating func replaceStuckMainProcessWithServer(of containerNumber: ContainerNumber, at now: Instant) {
-    let count = memory.running.read(containerNumber) { $0.substitutions.failedCommandCount } ?? 0
-    guard count >= Self.failedCommandLimit, canReplaceMainProcessWithServer(of: containerNumber),
+    let count = memory.running.read(containerNumber) {
+      max($0.substitutions.failedCommandCount, $0.substitutions.startScript.loopConditionCount)
+    }
+    guard count ?? 0 >= Self.failedCommandLimit, canReplaceMainProcessWithServer(of: containerNumber),
+      standInBehavior(of: containerNumber) != nil || listeningPorts(of: containerNumber).isEmpty,
       let run = memory.running[containerNumber], run.process?.isServing == false, run.process?.isStarting == false,
-      let reason = run.substitutions.firstMissingFeature
+      let reason = run.substitutions.firstMissingFeature ?? run.substitutions.startScript.reasonToIgnoreFailure
     else { return }
     replaceMainProcessWithServer(of: containerNumber, reason: reason, at: now)
   }
 
   private func canReplaceMainProcessWithServer(of containerNumber: ContainerNumber) -> Bool {
-    guard standInBehavior(of: containerNumber) != nil, let run = memory.running[containerNumber] else { return false }
+    guard let run = memory.running[containerNumber],
+      standInBehavior(of: containerNumber) != nil || isMeantToKeepRunning(containerNumber)
+    else { return false }
     return run.phase == .running && !run.isStopRequested && run.substitutions.startReason == nil
   }
 
@@ -171,17 +183,23 @@ extension Engine {
     -> Int32?
   {
     let hasTimedOut = code == -1 && probe.process != nil
-    guard standInBehavior(of: containerNumber) != nil, !hasTimedOut else { return nil }
-    var reason = probe.missingFeature ?? placeholderScriptMessage(for: probe.command, in: containerNumber)
-    if reason == nil, code != 0 {
-      reason =
-        MissingFeatureDetector.firstMissingFeatureLine(in: probe.output, includingMissingFiles: false)
-        ?? Self.launchFailureReason(forExitCode: code)
-      if reason == nil, probe.command.contains(where: { $0.includes("https://") }) { reason = "TLS is not modelled" }
+    if hasTimedOut { return nil }
+    var reason = code == 0 ? nil : gapThatFailedHealthCheck(probe, of: containerNumber)
+    if standInBehavior(of: containerNumber) != nil {
+      reason = probe.missingFeature ?? placeholderScriptMessage(for: probe.command, in: containerNumber) ?? reason
+      if reason == nil, code != 0 {
+        reason =
+          MissingFeatureDetector.firstMissingFeatureLine(in: probe.output, includingMissingFiles: false)
+          ?? Self.launchFailureReason(forExitCode: code)
+        if reason == nil, probe.command.contains(where: { $0.includes("https://") }) { reason = "TLS is not modelled" }
+      }
+    } else if code == 0, let gap = probe.gaps.first {
+      memory.running[existing: containerNumber].substitutions.healthCheckReason = gap
     }
     guard let reason else { return nil }
     memory.running[existing: containerNumber].substitutions.healthCheckReason =
       capturedHealthCheckReason(for: probe.command) ?? reason
+    if standInBehavior(of: containerNumber) == nil { return seemsHealthy(containerNumber) ? 0 : 1 }
     let run = memory.running[existing: containerNumber]
     return run.hungAt == nil && run.process?.isStarting == false ? 0 : 1
   }

@@ -2,7 +2,7 @@ import SimBase
 
 /// A tool that shows a container's state, and that the engine runs itself.
 enum InspectionTool: String, CaseIterable {
-  case arp, clear, df, free, hostname, ifconfig, ip, mount, netstat, pgrep, ps, route, ss, top, uptime
+  case arp, clear, df, free, hostname, ifconfig, ip, mount, netstat, pgrep, pidof, ps, route, ss, top, uptime
 
   var syntax: ToolSyntax {
     switch self {
@@ -16,6 +16,7 @@ enum InspectionTool: String, CaseIterable {
     case .mount: ToolSyntax("t|types= l")
     case .netstat: ToolSyntax("t|tcp u|udp l|listening a|all n|numeric p|programs 4 6 W|wide r|route", maxOperands: 0)
     case .pgrep: ToolSyntax("f|full x|exact l|list-name a|list-full c|count n|newest o|oldest", maxOperands: 1)
+    case .pidof: ToolSyntax("s q x c o=")
     case .ps: ToolSyntax("e|A a x w f u o|format= p|pid= C= no-headers", maxOperands: 0)
     case .route: ToolSyntax("n", maxOperands: 0)
     case .ss: ToolSyntax("t|tcp u|udp l|listening a|all n|numeric p|processes 4|ipv4 6|ipv6 H|no-header")

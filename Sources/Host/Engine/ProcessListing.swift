@@ -1,7 +1,7 @@
 import Shell
 import SimBase
 
-/// Simulates `ps` and `pgrep`.
+/// Simulates `ps`, `pgrep`, `pidof` and `kill -0`.
 ///
 /// **Differs from Docker:** `ps` has busybox's columns in every image, since a process's resource use is not modelled.
 struct ProcessListing {
@@ -67,6 +67,22 @@ struct ProcessListing {
       code: found.isEmpty ? 1 : 0, output: options.hasOption("c") ? "\(found.count)\n" : lines.joined())
   }
 
+  func runPidof(_ options: ParsedToolArguments) -> BuiltinCommandResult {
+    let names = options.operands.map { String($0.split(separator: "/").last ?? "") }
+    var found = rows.filter { names.contains($0.programName) }.map(\.containerPID).sorted(by: >).map(String.init)
+    found.removeAll(where: options.allValues(of: "o").contains)
+    if found.isEmpty { return BuiltinCommandResult(code: 1) }
+    let shown = found.prefix(options.hasOption("s") ? 1 : found.count)
+    return BuiltinCommandResult(output: options.hasOption("q") ? "" : shown.joined(separator: " ") + "\n")
+  }
+
+  /// Runs `kill -0`, which only asks whether processes exist.
+  func probe(_ processIDs: ArraySlice<String>) -> BuiltinCommandResult {
+    let missing = processIDs.filter { text in !rows.contains { $0.containerPID == Int(text) } }
+    let lines = missing.map { "sh: can't kill pid \($0): No such process\n" }
+    return BuiltinCommandResult(code: missing.isEmpty ? 0 : 1, error: lines.joined())
+  }
+
   private func cell(of row: ProcessListRow, in column: Column) -> String {
     switch column {
     case .pid: String(row.containerPID).rightAligned(toWidth: column.width)
@@ -80,8 +96,10 @@ struct ProcessListing {
 }
 
 extension ProcessListRow {
-  /// The name of the executable. An image's entry point script replaces itself with the program that follows it.
-  fileprivate var programName: String {
+  fileprivate var programName: String { Self.programName(in: command) }
+
+  /// Returns the name of the executable. An image's entry point script replaces itself with the program that follows it.
+  static func programName(in command: String) -> String {
     let words = command.split(separator: " ")
     let path = words.first { !$0.hasSuffix("entrypoint.sh") } ?? command[...]
     return String(path.split(separator: "/").last ?? path)

@@ -49,8 +49,7 @@ struct RunningContainer: Sendable {
   /// The server programs, keyed by their index in `services`. Each is created on first use.
   var servers: SortedMap<Int, NetworkProgramID> = [:]
   var hasStartedWorkers = false
-  /// The commands that the simulator could not run in this container, and the fallbacks that it used. Recorded only if
-  /// the container has a `StandInBehavior`.
+  /// The commands that the simulator could not run in this container, and the fallbacks that it used.
   var substitutions = ContainerFallbackState()
   /// Network events queued while the container is paused or hung.
   var heldEvents: [(program: NetworkProgramID, event: NetworkProgramEvent)] = []

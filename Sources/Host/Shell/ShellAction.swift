@@ -28,6 +28,10 @@ public struct ExternalCommand: Sendable, Equatable {
   /// Whether this is the last command that the shell will run, as at the end of an entrypoint script or a background
   /// job.
   public var isLast: Bool
+  /// Whether the script reads the program's output, or branches on its status with `if` or `!`.
+  public var isResultExamined = false
+  /// Whether the program is part of the condition of a `while` or `until` loop.
+  public var isInLoopCondition = false
 
   public init(
     arguments: [String], environment: SortedMap<String, String> = [:], directory: String = "/", isLast: Bool = false
@@ -80,6 +84,8 @@ public enum ShellAction: Sendable, Equatable {
   case endFeed(ExternalProcessID)
   /// Sends a signal to an external program.
   case signal(ExternalProcessID, Int)
+  /// A command has failed on something that the real image has and the lab lacks. The script may hide the message.
+  case notModelled(String, isInLoopCondition: Bool)
   /// The shell has ended with this status. Commands that it left in the background may still run.
   case exit(Int)
 }

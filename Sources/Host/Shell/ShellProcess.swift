@@ -49,6 +49,8 @@ public struct ShellProcess: Sendable {
     public var isMachine: Bool = false
     /// The applets that the image lacks. Each becomes available once a package has put its file into `/usr/bin`.
     public var uninstalledApplets: [String] = []
+    /// The programs that the real image has and the lab lacks. `which` reports them.
+    public var unmodelledPrograms: Set<String> = []
     /// Returns a hint to print after `NAME: not found`.
     public var missingCommandHint: (@Sendable (String) -> String)?
     /// The memory limit for all of the shell's processes, in bytes.
@@ -112,6 +114,8 @@ public struct ShellProcess: Sendable {
   var memory = MemoryAccounting()
   /// Pending signals between tasks, which are delivered between time slices.
   var signals: [(task: Int, signal: Int)] = []
+  /// The latest message that said "not modelled". It is only a warning if its command then succeeds.
+  var latestRefusal: (task: Int, text: String)?
 
   /// Creates a shell that will run a script.
   public init(script: String, arguments: [String] = [], name: String = "sh", _ configuration: Configuration = .init()) {

@@ -117,6 +117,8 @@ public enum NetworkProgramAction: Sendable, Equatable {
   case write(StandardStream, [UInt8])
   /// Writes a whole file.
   case save(path: String, [UInt8])
+  /// Creates a directory, given by its absolute path, and its parents.
+  case makeFolder(String)
   /// Exits with this code.
   case exit(Int32)
 

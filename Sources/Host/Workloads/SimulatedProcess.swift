@@ -40,6 +40,8 @@ public enum ProcessAction: Sendable, Equatable {
   /// Validates the configuration of the container's reverse proxy, and applies it if `reloads` is true. An invalid
   /// configuration makes the process exit.
   case checkProxy(reloads: Bool)
+  /// Reports that a command has failed on something that the real image has and the lab lacks.
+  case notModelled(String, isInLoopCondition: Bool)
   /// Exits with this code.
   case exit(Int32)
   /// Asks the engine to run a command, such as `ping` or `ps`, that needs the network or other state outside this
@@ -161,6 +163,7 @@ public struct SimulatedProcess: Sendable {
         }
       }
       configuration.uninstalledApplets = persona.uninstalledApplets
+      if !setting.isMachine { configuration.unmodelledPrograms = persona.unmodelledTools }
       configuration.hasBusybox = persona.toolbox == .busybox
       commands = [
         EmbeddedShell(
@@ -265,13 +268,19 @@ public struct SimulatedProcess: Sendable {
         switch action {
         case .write(let stream, let bytes): out.post(.write(stream == .output ? .output : .error, bytes))
         case .run(let id, let command):
-          if !tryStartProgram(id: id, command: command, in: files, at: now) { out.post(.run(id, command)) }
+          if !tryStartProgram(id: id, command: command, in: files, at: now) {
+            out.post(.run(id, command))
+          } else if commands[0].persona.value.runsAnything, command.isResultExamined, !(isMain && command.isLast) {
+            // A program of an unknown image succeeds without the output that the script expects.
+            out.post(.notModelled("\(command.arguments[0]) is not modelled", isInLoopCondition: command.isInLoopCondition))
+          }
         case .feed(let id, let bytes): out.post(.feed(id, bytes))
         case .endFeed(let id): out.post(.endFeed(id))
         case .signal(let id, let number):
           let signal = Signal(number: UInt8(clamping: number))
           inputs += self.signalProgram(signal, to: id, isPID1: false, at: now) ?? []
           if commands.first?.programs[id] == nil { out.post(.signal(id, signal)) }
+        case .notModelled(let reason, let isInLoop): out.post(.notModelled(reason, isInLoopCondition: isInLoop))
         case .exit(let status):
           // Background programs exit with the shell: either the container stops, or nothing waits for them.
           commands = []
@@ -328,7 +337,7 @@ public struct SimulatedProcess: Sendable {
       case .exit(let code):
         commands[0].programs[id] = nil
         return .ended(id, status: Int(code))
-      case .run, .feed, .endFeed, .signal, .ranOutOfMemory, .checkProxy: return nil
+      case .run, .feed, .endFeed, .signal, .ranOutOfMemory, .checkProxy, .notModelled: return nil
       }
     }
   }

@@ -11,7 +11,7 @@ extension Persona.StandardToolSet {
     "readlink",
     "realpath", "rev", "rm", "rmdir", "sed", "seq", "sh", "sha256sum", "sleep", "sort", "stat", "sync", "tac", "tail",
     "tar", "tee", "test", "timeout", "touch", "tr", "true", "tty", "uname", "uniq", "wc", "which", "whoami", "xargs",
-    "yes", "addgroup", "adduser", "sysctl", "diff", "more",
+    "yes", "addgroup", "adduser", "sysctl", "diff", "more", "gunzip", "pidof", "zcat",
   ]
   static let busyboxOnly: Set<String> = [
     "arp", "ash", "busybox", "clear", "crond", "free", "httpd", "ifconfig", "ip", "less", "nc", "netstat",
@@ -37,7 +37,7 @@ extension Persona.StandardToolSet {
       "netstat", "node", "nslookup", "pg_isready", "pgrep", "php", "ping", "pkill", "ps", "psql", "python", "python3",
       "rabbitmq-diagnostics", "rabbitmqctl", "redis-cli", "route", "ruby", "ss", "telnet", "top", "traceroute",
       "uptime",
-      "wget",
+      "wget", "pidof",
     ] + NodeAdminCommands.names
 
   /// Tools that catch signals to restore the terminal and then exit, even as PID 1.

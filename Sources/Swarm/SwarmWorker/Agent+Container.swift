@@ -55,6 +55,8 @@ extension Agent {
     container.task = TaskIdentity(
       nodeID: node.description, serviceID: task.serviceID?.description ?? "",
       serviceName: task.serviceSpec.value.annotations.name, taskID: task.id.description, taskName: name)
+    container.task?.isJob = task.jobIteration != nil
+    container.task?.restartsAfterSuccess = (task.spec.value.restart?.condition ?? .any) == .any
     return container
   }
 

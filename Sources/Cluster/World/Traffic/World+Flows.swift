@@ -50,7 +50,7 @@ extension World {
     case .echo(let number, let address, let hops, let size):
       sendPing(sequenceNumber: number, to: address, hops: hops, size: size, for: sender, from: origin)
     // The program's own machine handles these actions.
-    case .write, .readInput, .save, .exit: break
+    case .write, .readInput, .save, .makeFolder, .exit: break
     }
   }
 

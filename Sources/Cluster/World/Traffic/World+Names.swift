@@ -17,9 +17,14 @@ extension World {
     guard case .container(let host, let id) = origin, let container = self[host].engine.networkNamespaceOwner(of: id),
       container.host.value.effectiveNetworkMode != "host"
     else {
-      if [.host, .a].contains(question.kind), let found = resolveMachineName(question.name, seenFrom: origin.host) {
-        return (.addresses([found]), quick)
-      }
+      // A query for A records, as from `dig`, goes to the DNS server and does not read `/etc/hosts`.
+      let found: IPv4Address? =
+        switch question.kind {
+        case .host: resolveHostName(question.name, on: origin.host)
+        case .a: resolveMachineName(question.name, seenFrom: origin.host)
+        default: nil
+        }
+      if let found { return (.addresses([found]), quick) }
       return resolveViaInternetDNS(question, from: origin, localLatency: quick, reportsUnknownAsServerFailure: true)
     }
     if question.kind == .host,
@@ -52,9 +57,14 @@ extension World {
     return .addresses(Array(sorted[first...] + sorted[..<first]))
   }
 
-  /// Resolves a host name as the given machine would. The name may belong to another lab machine, or to a container
+  /// Resolves a host name as a program on the given machine would: first by its `/etc/hosts`, and then by DNS.
+  func resolveHostName(_ name: String, on host: HostID?) -> IPv4Address? {
+    host.flatMap { self[$0].engine.resolveUsingMachineHostsFile(name) } ?? resolveMachineName(name, seenFrom: host)
+  }
+
+  /// Resolves a name by the DNS of the given machine. The name may belong to another lab machine, or to a container
   /// that shares a Docker network with the given machine.
-  func resolveMachineName(_ name: String, seenFrom host: HostID?) -> IPv4Address? {
+  private func resolveMachineName(_ name: String, seenFrom host: HostID?) -> IPv4Address? {
     if let node = hosts.first(where: { self[$0].hostname == name }) ?? self.host(named: name) {
       return address(of: node)
     }

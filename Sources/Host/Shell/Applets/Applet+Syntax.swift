@@ -10,10 +10,10 @@ extension Applet {
   /// Returns nil for an applet whose arguments do not follow getopt's rules, and which checks them itself.
   private func makeSyntax() -> ToolSyntax? {
     switch self {
-    case .bracket, .chmod, .chown, .dd, .diff, .echo, .expr, .find, .jq, .md5sum, .printf, .seq, .sleep, .tar, .test,
+    case .bracket, .chmod, .chown, .dd, .diff, .echo, .expr, .find, .jq, .printf, .seq, .sleep, .tar, .test,
       .yes:
       nil
-    case .dirname, .printenv, .rev, .sha256sum, .sync, .tac: ToolSyntax()
+    case .dirname, .printenv, .rev, .sync, .tac: ToolSyntax()
     case .arch, .whoami: ToolSyntax(maxOperands: 0)
     case .envsubst, .usleep: ToolSyntax(maxOperands: 1)
     case .addgroup, .groupadd: ToolSyntax("gid|g# system|S|r f|force o|non-unique q|quiet", maxOperands: 2)
@@ -50,6 +50,9 @@ extension Applet {
         m|max-count# A|after-context# B|before-context# C|context# color|colour? line-buffered
         """)
     case .env: ToolSyntax("i|ignore-environment u|unset=", stopsAtFirstOperand: true)
+    case .gunzip, .gzip, .zcat:
+      ToolSyntax("d|decompress c|stdout k|keep f|force t|test q|quiet n|no-name fast best rsyncable " + Self.digits)
+    case .md5sum, .sha256sum: ToolSyntax("c|check s|status quiet strict w|warn t|text")
     case .head: ToolSyntax("n|lines= c|bytes= q|quiet " + Self.digits)
     case .htpasswd: ToolSyntax("b n c B m s C#")
     case .id: ToolSyntax("u|user g|group G|groups n|name r|real", maxOperands: 1)

@@ -10,7 +10,7 @@ enum Applet: String, CaseIterable, Sendable {
   case sha256sum, sleep, sort, stat, sync, tac, tail, tee, test, touch, tr, tty, uname, uniq, usleep, wc, whoami, id,
     xargs, yes
   case addgroup, adduser, groupadd, useradd, envsubst, htpasswd, sudo, sysctl, tar, watch
-  case arch, diff, jq, less, more
+  case arch, diff, gunzip, gzip, jq, less, more, zcat
   case bracket = "["
 
   static let names: [String] = allCases.map(\.rawValue)
@@ -32,6 +32,8 @@ enum Applet: String, CaseIterable, Sendable {
     /// The parsed arguments, if the applet has a `ToolSyntax`.
     var options: ParsedToolArguments = ParsedToolArguments()
     var writesToFile: Bool = false
+    /// All of standard input; nil until the applet has returned `.needsWholeInput`.
+    var wholeInput: [UInt8]?
     var sink = AppletOutput()
 
     var operands: [String] { options.operands }
@@ -50,6 +52,8 @@ enum Applet: String, CaseIterable, Sendable {
     /// The applet has finished with this exit status.
     case done(Int)
     case filter(any StreamFilter, [String])
+    /// The applet must be started again once standard input has been read to its end.
+    case needsWholeInput
     /// The applet is `dd`. It reads the file `from` and writes the file `to`. If either is nil, it uses standard input
     /// or standard output instead.
     case copy(DDApplet, from: DDApplet.FileAndOffset?, to: DDApplet.FileAndOffset?)
@@ -98,13 +102,14 @@ enum Applet: String, CaseIterable, Sendable {
     case .envsubst: .filter(EnvsubstFilter(invocation), [])
     case .expr: ExprApplet.start(&invocation)
     case .find: FindApplet.start(&invocation)
+    case .gunzip, .gzip, .zcat: GzipApplet.start(&invocation)
     case .head: HeadFilter.start(&invocation)
     case .id: InfoPrintingApplets.runId(&invocation)
     case .jq: JQFilter.start(&invocation)
     case .less, .more: PagerApplet.start(&invocation)
     case .ln: FileTransferApplets.runLn(&invocation)
     case .ls: LsApplet.start(&invocation)
-    case .md5sum: invocation.failWithError("not simulated; use sha256sum")
+    case .md5sum, .sha256sum: ChecksumFilter.start(&invocation)
     case .mkdir: FileApplets.runMkdir(&invocation)
     case .mktemp: FileApplets.runMktemp(&invocation)
     case .mv: FileTransferApplets.runMv(&invocation)
@@ -119,7 +124,6 @@ enum Applet: String, CaseIterable, Sendable {
     case .rmdir: FileApplets.runRmdir(&invocation)
     case .sed: SedFilter.start(&invocation)
     case .seq: SeqApplet.start(&invocation)
-    case .sha256sum: .filter(SHA256SumFilter(), invocation.operands)
     case .sleep: Applet.runSleep(&invocation)
     case .sort: SortFilter.start(&invocation)
     case .stat: FileApplets.runStat(&invocation)

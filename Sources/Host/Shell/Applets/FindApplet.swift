@@ -1,57 +1,78 @@
 import SimBase
 
-/// The `find` applet, with `-name`, `-path`, `-type`, `-mindepth` and `-maxdepth`.
-enum FindApplet {
+/// The `find` applet.
+///
+/// **Differs from Docker:** the commands of `-exec` run after the search.
+struct FindApplet {
+  private var status = 0
+  private var isPruned = false
+  private var hasQuit = false
+  /// The commands of `-exec … ;`, one for each path.
+  private var commands: [[String]] = []
+  /// The commands of `-exec … +`, each with its paths.
+  private var gathered: [(command: [String], paths: [String])] = []
+
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var arguments = invocation.arguments[...]
-    var roots: [String] = []
-    while let word = arguments.first, !word.hasPrefix("-"), word != "!", word != "(" {
-      roots.append(arguments.removeFirst())
-    }
-    var names: [GlobPattern] = []
-    var paths: [GlobPattern] = []
-    var kinds: [String] = []
-    var minDepth = 0
-    var maxDepth = Int.max
-    let supported = ["-name", "-path", "-type", "-mindepth", "-maxdepth"]
-    while let word = arguments.popFirst() {
-      if word == "-print" { continue }
-      guard supported.contains(word) else {
-        return invocation.failWithError(
-          "'\(word)' is unknown or not modelled; the lab supports \(supported.joined(separator: " "))")
-      }
-      guard let value = arguments.popFirst() else { return invocation.failWithError("missing argument to '\(word)'") }
-      switch (word, Int(value)) {
-      case ("-name", _): names.append(GlobPattern(value))
-      case ("-path", _): paths.append(GlobPattern(value))
-      case ("-type", _) where value.count == 1 && "bcdflps".includes(value): kinds.append(value)
-      case ("-mindepth", let depth?) where depth >= 0: minDepth = depth
-      case ("-maxdepth", let depth?) where depth >= 0: maxDepth = depth
-      default: return invocation.failWithError("invalid argument '\(value)' to '\(word)'")
-      }
-    }
-    var status = 0
+    let roots = invocation.arguments.prefix { !$0.hasPrefix("-") && $0 != "!" && $0 != "(" }
+    var parser = FindExpressionParser(invocation.arguments.dropFirst(roots.count), invocation: invocation)
+    let expression: FindExpression
+    do { expression = try parser.parse() } catch { return invocation.failWithError(error.message) }
+    var find = FindApplet()
     // A stack: the next path to visit is last.
-    var waiting = (roots.isEmpty ? ["."] : roots).reversed().map { ($0, 0) }
-    while let (word, depth) = waiting.popLast() {
-      let absolute = invocation.absolutePath(of: word)
+    var waiting = (roots.isEmpty ? ["."] : Array(roots)).reversed().map { (path: $0, depth: 0, isListed: false) }
+    while !find.hasQuit, let (path, depth, isListed) = waiting.popLast() {
+      let absolute = invocation.absolutePath(of: path)
       guard let entry = invocation.files.entryWithoutFollowingLink(absolute) else {
-        invocation.sink.writeError("find: \(word): No such file or directory")
-        status = 1
+        invocation.sink.writeError("find: \(path): No such file or directory")
+        find.status = 1
         continue
       }
-      let base = word.split(separator: "/").last.map(String.init) ?? word
-      let letter = if entry.isDirectory { "d" } else if entry.isLink { "l" } else { "f" }
-      if depth >= minDepth, names.allSatisfy({ $0.matches(base) }), paths.allSatisfy({ $0.matches(word) }),
-        kinds.allSatisfy({ $0 == letter })
-      {
-        invocation.sink.print(word)
+      let descends = entry.isDirectory && depth < parser.depths.max && !isListed
+      find.isPruned = false
+      if descends, parser.visitsChildrenFirst {
+        waiting.append((path, depth, true))
+      } else if depth >= parser.depths.min {
+        _ = find.evaluate(expression, path: path, entry: entry, invocation: &invocation)
       }
-      if entry.isDirectory && depth < maxDepth {
-        let names = (try? invocation.files.listDirectory(absolute)) ?? []
-        waiting += names.reversed().map { ((word.hasSuffix("/") ? word : word + "/") + $0, depth + 1) }
+      guard descends, !find.isPruned else { continue }
+      let names = (try? invocation.files.listDirectory(absolute)) ?? []
+      waiting += names.reversed().map { ((path.hasSuffix("/") ? path : path + "/") + $0, depth + 1, false) }
+    }
+    return find.commands.isEmpty && find.gathered.isEmpty ? .done(find.status) : .run(["sh", "-c", find.script], nil)
+  }
+
+  /// A script that runs the commands of `-exec`. Only a failure of the form with `+` changes the exit status.
+  private var script: String {
+    func line(_ words: [String]) -> String { words.map(shellQuoted).joined(separator: " ") }
+    let lines = commands.map(line) + gathered.map { line($0.command.dropLast() + $0.paths) + " || status=1" }
+    return "status=\(status)\n" + lines.joined(separator: "\n") + "\nexit $status"
+  }
+
+  private mutating func evaluate(
+    _ expression: FindExpression, path: String, entry: FileEntry, invocation: inout Applet.Invocation
+  ) -> Bool {
+    switch expression {
+    case .and(let parts): return parts.allSatisfy { evaluate($0, path: path, entry: entry, invocation: &invocation) }
+    case .or(let parts): return parts.contains { evaluate($0, path: path, entry: entry, invocation: &invocation) }
+    case .not(let inner): return !evaluate(inner, path: path, entry: entry, invocation: &invocation)
+    case .test(let holds): return holds(path, entry)
+    case .print(let terminator): invocation.sink.out += Array(path.utf8) + [terminator]
+    case .prune: isPruned = true
+    case .quit: hasQuit = true
+    case .delete where path == ".": break
+    case .delete:
+      do { try invocation.files.remove(invocation.absolutePath(of: path)) } catch {
+        invocation.sink.writeError("find: \(path): \(error.message)")
+        status = 1
+      }
+    case .exec(let command, gathers: false): commands.append(command.map { $0.replacing("{}", with: path) })
+    case .exec(let command, gathers: true):
+      if let index = gathered.firstIndex(where: { $0.command == command }) {
+        gathered[index].paths.append(path)
+      } else {
+        gathered.append((command, [path]))
       }
     }
-    return .done(status)
+    return true
   }
 }

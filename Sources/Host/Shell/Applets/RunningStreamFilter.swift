@@ -53,9 +53,12 @@ struct RunningStreamFilter: Sendable {
 
 extension ShellProcess {
   /// Starts the applet named by the first argument. Returns false if there is no such applet.
-  mutating func tryStartApplet(_ arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext)
-    -> Bool
-  {
+  ///
+  /// - Parameter input: all of standard input, for an applet that has asked for it with `.needsWholeInput`.
+  @discardableResult
+  mutating func tryStartApplet(
+    _ arguments: [String], input: [UInt8]? = nil, task: inout ShellTask, context: inout ShellExecutionContext
+  ) -> Bool {
     guard let applet = findApplet(named: arguments[0], in: context.files) else { return false }
     var call = Applet.Invocation(
       name: arguments[0], arguments: Array(arguments.dropFirst()), directory: task.directory,
@@ -63,6 +66,10 @@ extension ShellProcess {
       user: configuration.user,
       files: FileTree.none, terminals: configuration.hasTerminal ? terminalDescriptors(of: task) : [])
     call.isInBusyboxContainer = configuration.hasBusybox && !configuration.isMachine
+    call.wholeInput = input
+    if ![.echo, .printf, .basename, .dirname].contains(applet) {
+      reportMissingKernelFile(among: call.arguments, of: task, context: &context)
+    }
     if applet == .seq, case .file? = task.descriptors[1].flatMap({ openFiles.open[$0]?.kind }) {
       call.writesToFile = true
     }
@@ -77,6 +84,9 @@ extension ShellProcess {
       recordCommandExitStatus(&task, exitStatus: isWritten ? status : max(status, 1), context: &context)
     case .filter(let filter, let sources):
       task.filter = RunningStreamFilter(name: arguments[0], filter, sources: sources)
+      task.frames.append(.filter)
+    case .needsWholeInput:
+      task.filter = RunningStreamFilter(name: arguments[0], InputCollector(commandLine: arguments), sources: [])
       task.frames.append(.filter)
     case .copy(let filter, let source, let target):
       var saved: [SavedFileDescriptor] = []
@@ -150,6 +160,8 @@ extension ShellProcess {
     if case .ended? = task.wait { return }
     if !commands.isEmpty {
       task.frames.append(.xargs(XargsCommandQueue(commands, of: run, readsOn: status == nil)))
+    } else if status != nil, let collector = run.filter as? InputCollector {
+      tryStartApplet(collector.commandLine, input: collector.bytes, task: &task, context: &context)
     } else if let status {
       recordCommandExitStatus(&task, exitStatus: status, context: &context)
     }
@@ -262,6 +274,7 @@ extension ShellProcess {
         }
       }
     }
+    noteRefusal(in: output.err, of: task)
     write(output.err, to: 2, task: &task, context: &context)
     if !write(output.out, to: 1, task: &task, context: &context) { isWritten = false }
     if !isWritten { reportDiskFull(commandName: name, task: &task, context: &context) }

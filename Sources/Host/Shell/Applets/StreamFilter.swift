@@ -108,3 +108,15 @@ extension LineFilter {
     if !pendingInput.isEmpty { processLine(pendingInput.takeAll()[...], hasNewline: false, into: &output) }
   }
 }
+
+/// Reads all of standard input for an applet that cannot work on a stream. The shell then starts that applet again.
+struct InputCollector: StreamFilter {
+  let commandLine: [String]
+  private(set) var bytes: [UInt8] = []
+
+  init(commandLine: [String]) { self.commandLine = commandLine }
+
+  var bufferedByteCount: Int { bytes.count }
+
+  mutating func processInput(_ more: [UInt8], into output: inout AppletOutput) { bytes += more }
+}

@@ -3,7 +3,7 @@ import SimBase
 
 /// The `tar` applet, which creates, lists and extracts archives.
 ///
-/// **Differs from Docker:** `-z` writes the gzip format without compressing, and an archive is read only from a file.
+/// **Differs from Docker:** `-z` writes the gzip format without compressing.
 struct TarApplet {
   private var verb: Character?
   private var file: String = "-"
@@ -12,6 +12,9 @@ struct TarApplet {
   private var strippedParts: Int = 0
   private var isVerbose: Bool = false
   private var gzips: Bool = false
+  private var extractsToOutput: Bool = false
+  private var keepsOwners: Bool = true
+  private var excluded: [GlobPattern] = []
 
   private struct TarCommandError: Error { let text: String }
 
@@ -21,6 +24,9 @@ struct TarApplet {
       try tar.parseArguments(invocation.arguments)
       switch tar.verb {
       case "c": try tar.createArchive(&invocation)
+      case "x" where tar.file == "-" && invocation.wholeInput == nil,
+        "t" where tar.file == "-" && invocation.wholeInput == nil:
+        return .needsWholeInput
       case "x", "t": try tar.extractOrListArchive(&invocation)
       default: throw TarCommandError(text: "specify one of -c, -t and -x")
       }
@@ -38,7 +44,10 @@ struct TarApplet {
       case "C": directory = attached ?? reader.takeOptionValue() ?? ""
       case "v": isVerbose = true
       case "z": gzips = true
-      case "p", "--numeric-owner": break
+      case "O": extractsToOutput = true
+      case "o", "--no-same-owner": keepsOwners = false
+      case "--exclude": excluded.append(GlobPattern(attached ?? reader.takeOptionValue() ?? ""))
+      case "p", "--numeric-owner", "--same-owner", "--overwrite", "--one-file-system", "--warning": break
       case "j" where verb != "c", "J" where verb != "c": break
       case "--strip-components":
         guard let count = (attached ?? reader.takeOptionValue()).flatMap({ UInt16($0) }) else {
@@ -53,7 +62,7 @@ struct TarApplet {
 
   private static let longNames: SortedMap<String, String> = [
     "--create": "c", "--directory": "C", "--extract": "x", "--file": "f", "--gzip": "z", "--list": "t",
-    "--preserve-permissions": "p", "--verbose": "v",
+    "--preserve-permissions": "p", "--to-stdout": "O", "--verbose": "v",
   ]
 
   /// Converts old-style options such as `czf FILE` to `-c -z -f FILE`.
@@ -62,6 +71,18 @@ struct TarApplet {
     var rest = arguments.dropFirst()
     let options = first.flatMap { ["-\($0)"] + ("fC".contains($0) ? [rest.popFirst() ?? ""] : []) }
     return options + rest
+  }
+
+  /// Returns whether an `--exclude` pattern matches some consecutive components of a member's name.
+  private func isExcluded(_ name: String) -> Bool {
+    if excluded.isEmpty { return false }
+    let parts = name.split(separator: "/", omittingEmptySubsequences: false)
+    return parts.indices.contains { first in
+      parts.indices[first...].contains { last in
+        let text = parts[first...last].joined(separator: "/")
+        return excluded.contains { $0.matches(text) }
+      }
+    }
   }
 
   private func createArchive(_ invocation: inout Applet.Invocation) throws(TarCommandError) {
@@ -73,7 +94,7 @@ struct TarApplet {
     var open = Array(names.reversed())
     while let name = open.popLast() {
       let path = FileTree.absolutePath(name, from: invocation.absolutePath(of: directory))
-      if path == invocation.absolutePath(of: file) { continue }
+      if path == invocation.absolutePath(of: file) || isExcluded(name) { continue }
       guard let entry = invocation.files.entryWithoutFollowingLink(path) else {
         throw TarCommandError(text: "\(name): Cannot stat: \(FileError.notFound.message)")
       }
@@ -93,11 +114,12 @@ struct TarApplet {
   }
 
   private func extractOrListArchive(_ invocation: inout Applet.Invocation) throws(TarCommandError) {
-    if file == "-" {
-      throw TarCommandError(text: "reading standard input is not modelled: save the archive, and name it with -f")
-    }
     let (bytes, archive): ([UInt8], TarArchive)
-    do { bytes = try invocation.files.read(invocation.absolutePath(of: file)) } catch {
+    do throws(FileError) {
+      bytes = if let input = invocation.wholeInput { input } else {
+        try invocation.files.read(invocation.absolutePath(of: file))
+      }
+    } catch {
       throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }
     do { archive = try TarArchive.decompressAndParse(bytes, limit: ShellProcess.maxMemory).archive } catch {
@@ -115,6 +137,11 @@ struct TarApplet {
       throw TarCommandError(text: "\(name): Not found in archive")
     }
     for var item in archive.items where names.isEmpty || names.contains(where: { isItemUnderPath(item, path: $0) }) {
+      if isExcluded(item.path) { continue }
+      if extractsToOutput, verb == "x" {
+        if case .file(let content) = item.kind { invocation.sink.out += content }
+        continue
+      }
       let parts = item.path.split(separator: "/")
       if verb == "t" || isVerbose {
         invocation.sink.print(parts.joined(separator: "/") + (item.isDirectory ? "/" : ""))
@@ -122,7 +149,8 @@ struct TarApplet {
       if verb == "t" || parts.count <= strippedParts { continue }
       item.path = FileTree.normalizedPath(parts.dropFirst(strippedParts).joined(separator: "/"))
       do {
-        try invocation.files.extract(item, under: root, keepingOwner: invocation.user.userID == 0, at: invocation.now)
+        let keepsOwner = keepsOwners && invocation.user.userID == 0
+        try invocation.files.extract(item, under: root, keepingOwner: keepsOwner, at: invocation.now)
       } catch {
         throw TarCommandError(text: "\(item.path.dropFirst()): Cannot open: \(error.message)")
       }

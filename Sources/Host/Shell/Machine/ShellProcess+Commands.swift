@@ -71,9 +71,11 @@ extension ShellProcess {
     lastExternal += 1
     externals[lastExternal] = ExternalProcess(task: task.processID)
     let id = ExternalProcessID(number: lastExternal)
-    let command = ExternalCommand(
+    var command = ExternalCommand(
       arguments: arguments, environment: task.variables.environment, directory: task.directory,
       isLast: isRunningLastCommand(task))
+    command.isResultExamined = isResultExamined(of: task)
+    command.isInLoopCondition = isInLoopCondition(task)
     context.out.post(.run(id, command))
     task.wait = .external(id)
   }
@@ -230,6 +232,7 @@ extension ShellProcess {
 
   /// Writes a message to standard error, prefixed with the shell's name.
   mutating func writeError(_ message: String, task: ShellTask, context: inout ShellExecutionContext) {
+    noteRefusal(in: Array(message.utf8), of: task)
     guard let file = task.descriptors[2] else { return }
     let name = task.name.split(separator: "/").last.map(String.init) ?? task.name
     let text = Array("\(name): \(message)\n".utf8)
@@ -340,6 +343,16 @@ extension ShellProcess {
   ) throws(RedirectionError) -> Int {
     let path = task.absolutePath(of: name)
     if let device = openDeviceReturningFileID(path, task: task) { return device }
+    // Images link their log files to `/dev/stdout`.
+    if case .link(let target)? = context.files.entryWithoutFollowingLink(path)?.content,
+      let device = openDeviceReturningFileID(target, task: task)
+    {
+      return device
+    }
+    if task.options.expandsBraces, path.hasPrefix("/dev/tcp/") || path.hasPrefix("/dev/udp/") {
+      throw RedirectionError(message: "\(path.prefix(8)) is not modelled; use `nc -z HOST PORT`")
+    }
+    if reads { reportMissingKernelFile(among: [name], of: task, context: &context) }
     do throws(FileError) {
       if reads {
         _ = try context.files.read(path)

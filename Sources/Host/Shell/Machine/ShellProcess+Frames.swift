@@ -11,6 +11,9 @@ extension ShellProcess {
         task.frames.append(.begin(commands[next]))
       } else if let error {
         writeError("syntax error: \(error.message)", task: task, context: &context)
+        if task.options.expandsBraces, error.mayBeBash {
+          reportGap("some of its bash syntax is not modelled", of: task, context: &context)
+        }
         task.status = 2
         if !task.frames.contains(where: { if case .interactive = $0 { true } else { false } }) {
           exitTask(&task, context: &context)
@@ -99,6 +102,7 @@ extension ShellProcess {
       let child = spawnChildTaskReturningPID(of: &task, frames: [.begin(command)], replacing: [(0, null)])
       openFiles.releaseOpenFile(null)
       task.lastBackground = child
+      updateProcessDirectories(running: task, context: &context)
       task.status = 0
     case .subshell(let body):
       guard allowForkOrAbortCommand(&task, context: &context) else { return }
@@ -221,7 +225,8 @@ extension ShellProcess {
       terminateTask(withSignal: Signal.kill, task: &task, context: &context)
     case .failure(let message):
       writeError(message, task: task, context: &context)
-      task.status = message.hasSuffix("syntax error") ? 2 : 1
+      // bash exits with 1 where ash and dash exit with 2.
+      task.status = task.options.expandsBraces ? 1 : 2
       abortCommand(&task, context: &context)
     case .ask(.random, _):
       var requested = expansion
@@ -342,6 +347,7 @@ extension ShellProcess {
     _ task: inout ShellTask, exitStatus status: Int, context: inout ShellExecutionContext
   ) {
     task.status = status
+    reportRefusal(of: task, context: &context)
     if status != 0, task.options.exitsOnError, !task.isInCondition {
       unwindStackFrames(&task, toCount: 0)
       exitTask(&task, context: &context)

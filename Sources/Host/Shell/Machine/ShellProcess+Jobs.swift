@@ -143,6 +143,7 @@ extension ShellProcess {
         path = "/bin/\(name)"
       } else {
         path = context.files.findProgram(named: name, on: task.variables["PATH"] ?? "")
+        if path == nil, configuration.unmodelledPrograms.contains(name) { path = "/usr/bin/\(name)" }
       }
       switch asker {
       case .which: if let path { printLine(path, task: &task, context: &context) } else { status = 1 }

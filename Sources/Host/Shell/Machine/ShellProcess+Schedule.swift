@@ -36,6 +36,7 @@ extension ShellProcess {
     guard let external = externals[id.number], let task = tasks[external.task],
       let file = task.descriptors[stream == .output ? 1 : 2]
     else { return }
+    if stream == .error { noteRefusal(in: bytes, of: task) }
     let outcome = openFiles.write(bytes, to: file, at: context.now, files: &context.files, into: &context.out)
     if case .noReader = outcome { context.out.post(.signal(id, Signal.pipe)) }
   }
@@ -139,6 +140,7 @@ extension ShellProcess {
   ) -> Int {
     context.files.creationMask = task.creationMask
     defer { context.files.creationMask = FileTree.defaultCreationMask }
+    updateProcessDirectories(running: task, context: &context)
     var used = 0
     // A signal that a command sends reaches its target before the next command.
     while used < frameLimit, context.work < ShellCPUBudget.timeSlice, task.wait == nil, signals.isEmpty {

@@ -125,4 +125,6 @@ struct ShellSyntaxError: Error, Sendable {
   var message: String
   /// Whether more input could complete the command, in which case an interactive shell asks for another line.
   var isIncomplete = false
+  /// Whether bash may accept the text, as an array, `<(…)` or an expansion such as `${name^^}`.
+  var mayBeBash = false
 }

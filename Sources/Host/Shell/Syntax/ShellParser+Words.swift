@@ -196,7 +196,7 @@ extension ShellParser {
     if peek == UInt8(ascii: "#"), peekByte(atOffset: 1) != UInt8(ascii: "}") {
       at += 1
       let name = try parseParameterName()
-      guard peek == UInt8(ascii: "}") else { throw ShellSyntaxError(message: "bad substitution") }
+      guard peek == UInt8(ascii: "}") else { throw ShellSyntaxError(message: "bad substitution", mayBeBash: true) }
       at += 1
       return ParameterExpansion(name: name, operation: .length)
     }
@@ -229,7 +229,7 @@ extension ShellParser {
       let replacement = hasReplacement ? try parseBracedWord() : ShellWord()
       return ParameterExpansion(name: name, operation: .replace(pattern, with: replacement, all: all))
     default:
-      guard colon else { throw ShellSyntaxError(message: "bad substitution") }
+      guard colon else { throw ShellSyntaxError(message: "bad substitution", mayBeBash: true) }
       at = start + 1
       let offset = try parseBracedWord(extraTerminator: UInt8(ascii: ":"))
       let length = bytes[at - 1] == UInt8(ascii: ":") ? try parseBracedWord() : nil
@@ -252,7 +252,7 @@ extension ShellParser {
     } else if specialParameters.contains(byte) {
       at += 1
     } else {
-      throw ShellSyntaxError(message: "bad substitution")
+      throw ShellSyntaxError(message: "bad substitution", mayBeBash: true)
     }
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }

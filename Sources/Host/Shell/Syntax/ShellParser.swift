@@ -268,7 +268,7 @@ struct ShellParser {
     }
     let text = String(decoding: bytes[at..<end], as: UTF8.self)
     if operators.contains(byte) || reservedWords.contains(text) {
-      return ShellSyntaxError(message: "unexpected \"\(text)\"")
+      return ShellSyntaxError(message: "unexpected \"\(text)\"", mayBeBash: text == "(")
     }
     return ShellSyntaxError(message: "unexpected word")
   }

@@ -135,7 +135,7 @@ package final class ShellProcessRunner {
     case .endFeed(let id): programs[id]?.isFullyFed = true
     case .signal(let id, 2): programs[id]?.handleInterruptSignal()
     case .signal(let id, _): programs[id]?.forceStop()
-    case .exit: break
+    case .exit, .notModelled: break
     }
   }
 

@@ -1,26 +1,4 @@
-import Crypto
 import SimBase
-
-/// The `sha256sum` applet.
-struct SHA256SumFilter: StreamFilter {
-  private var digest = SHA256()
-  private var source = "-"
-
-  mutating func beginInputFile(named source: String, into output: inout AppletOutput) {
-    self.source = source
-    digest = SHA256()
-  }
-
-  mutating func processInput(_ bytes: [UInt8], into output: inout AppletOutput) {
-    output.work += bytes.count * 8
-    digest.update(bytes)
-  }
-
-  mutating func endInputFile(into output: inout AppletOutput) {
-    let whole = digest
-    output.print("\(hexText(whole.finalize()))  \(source)")
-  }
-}
 
 /// The `base64` applet.
 struct Base64Filter: StreamFilter {

@@ -1,0 +1,63 @@
+/// MD5, used for the shell's `md5sum` and not for security.
+///
+/// Source: RFC 1321.
+public struct MD5: Sendable {
+  private var state: [UInt32] = [0x6745_2301, 0xefcd_ab89, 0x98ba_dcfe, 0x1032_5476]
+  /// The bytes that do not yet fill a block.
+  private var pending: [UInt8] = []
+  private var byteCount: UInt64 = 0
+
+  public init() {}
+
+  public mutating func update(_ bytes: [UInt8]) {
+    byteCount += UInt64(bytes.count)
+    pending += bytes
+    let wholeBlocks = pending.count - pending.count % 64
+    for start in stride(from: 0, to: wholeBlocks, by: 64) { compressBlock(at: start) }
+    pending.removeFirst(wholeBlocks)
+  }
+
+  /// Returns the 16-byte digest of the bytes so far.
+  public func finalize() -> [UInt8] {
+    var padded = self
+    let zeros = [UInt8](repeating: 0, count: (119 - pending.count) % 64)
+    let bitCount: [UInt8] = (0..<8).map { UInt8(truncatingIfNeeded: (byteCount * 8) >> UInt64(8 * $0)) }
+    padded.update([0x80] + zeros + bitCount)
+    return padded.state.flatMap { word in [0, 8, 16, 24].map { UInt8(truncatingIfNeeded: word >> UInt32($0)) } }
+  }
+
+  private mutating func compressBlock(at start: Int) {
+    var a = state[0]
+    var b = state[1]
+    var c = state[2]
+    var d = state[3]
+    for step in 0..<64 {
+      let (mixed, index): (UInt32, Int) =
+        switch step / 16 {
+        case 0: (b & c | ~b & d, step)
+        case 1: (d & b | ~d & c, 5 * step + 1)
+        case 2: (b ^ c ^ d, 3 * step + 5)
+        default: (c ^ (b | ~d), 7 * step)
+        }
+      let offset = start + index % 16 * 4
+      let word: UInt32 = pending[offset..<offset + 4].reversed().reduce(0) { $0 << 8 | UInt32($1) }
+      let sum = a &+ mixed &+ word &+ Self.sines[step]
+      let shift = Self.shifts[step / 16 * 4 + step % 4]
+      let rotated = sum << shift | sum >> (32 - shift)
+      (a, b, c, d) = (d, b &+ rotated, b, c)
+    }
+    for (index, word) in [a, b, c, d].enumerated() { state[index] &+= word }
+  }
+
+  private static let shifts: [UInt32] = [7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21]
+  private static let sines: [UInt32] = [
+    0xd76a_a478, 0xe8c7_b756, 0x2420_70db, 0xc1bd_ceee, 0xf57c_0faf, 0x4787_c62a, 0xa830_4613, 0xfd46_9501,
+    0x6980_98d8, 0x8b44_f7af, 0xffff_5bb1, 0x895c_d7be, 0x6b90_1122, 0xfd98_7193, 0xa679_438e, 0x49b4_0821,
+    0xf61e_2562, 0xc040_b340, 0x265e_5a51, 0xe9b6_c7aa, 0xd62f_105d, 0x0244_1453, 0xd8a1_e681, 0xe7d3_fbc8,
+    0x21e1_cde6, 0xc337_07d6, 0xf4d5_0d87, 0x455a_14ed, 0xa9e3_e905, 0xfcef_a3f8, 0x676f_02d9, 0x8d2a_4c8a,
+    0xfffa_3942, 0x8771_f681, 0x6d9d_6122, 0xfde5_380c, 0xa4be_ea44, 0x4bde_cfa9, 0xf6bb_4b60, 0xbebf_bc70,
+    0x289b_7ec6, 0xeaa1_27fa, 0xd4ef_3085, 0x0488_1d05, 0xd9d4_d039, 0xe6db_99e5, 0x1fa2_7cf8, 0xc4ac_5665,
+    0xf429_2244, 0x432a_ff97, 0xab94_23a7, 0xfc93_a039, 0x655b_59c3, 0x8f0c_cc92, 0xffef_f47d, 0x8584_5dd1,
+    0x6fa8_7e4f, 0xfe2c_e6e0, 0xa301_4314, 0x4e08_11a1, 0xf753_7e82, 0xbd3a_f235, 0x2ad7_d2bb, 0xeb86_d391,
+  ]
+}
