@@ -56,7 +56,7 @@ extension Agent {
       nodeID: node.description, serviceID: task.serviceID?.description ?? "",
       serviceName: task.serviceSpec.value.annotations.name, taskID: task.id.description, taskName: name)
     container.task?.isJob = task.jobIteration != nil
-    container.task?.restartsAfterSuccess = (task.spec.value.restart?.condition ?? .any) == .any
+    container.task?.restartsAfterSuccess = (task.spec.restart?.condition ?? .any) == .any
     return container
   }
 
