@@ -47,7 +47,8 @@ import World
 
   /// Returns the lines of a command's standard output, and its exit status unless that is 0.
   private func result(of command: JSON, in lab: inout Simulation) throws -> [String] {
-    let exec = try lab.sendJSONRequest("POST", "/containers/box/exec", ["Cmd": command, "AttachStdout": true], at: node)
+    let exec = try lab.sendJSONRequest(
+      "POST", "/containers/box/exec", ["Cmd": command, "AttachStdout": true], at: node)
     let path = "/exec/\(exec.json["Id"].string ?? "")"
     var frames = try lab.send(Simulation.makeRequest("POST", path + "/start", ["Detach": false]), to: node).body[...]
     var output: [UInt8] = []

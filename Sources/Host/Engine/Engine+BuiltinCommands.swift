@@ -85,7 +85,8 @@ extension Engine {
       rows.append(ProcessListRow(containerPID: process.processID, pid: pid, command: process.command, started: started))
     }
     for index in rows.indices { rows[index].user = Int(run.process?.user ?? 0) }
-    for (key, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 && omitted != .exec(key) {
+    for (key, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 && omitted != .exec(key)
+    {
       for process in exec.process?.processes ?? [] {
         rows.append(
           ProcessListRow(

@@ -202,6 +202,9 @@ extension Engine {
     if !mounts.isEmpty { memory.seenMounts[containerNumber] = seen }
     if nodeView == nil, memory.running[containerNumber]?.hasStaleFiles ?? true {
       writeSystemFiles(of: containerNumber, into: &files, at: now)
+      // Docker creates a working directory that the image lacks.
+      let workingDirectory = disk.containers[existing: containerNumber].config.value.workingDirectory
+      try? files.makeDirectory(workingDirectory, createsParents: true, at: now)
     }
     for file in memory.injectedFiles[containerNumber] ?? [] {
       let parent = FileTree.parentDirectory(of: file.path)

@@ -57,7 +57,9 @@ extension Engine {
   }
 
   private mutating func goesOn(without command: ExternalCommand, in containerNumber: ContainerNumber) -> Bool {
-    if memory.buildSteps.contains(containerNumber) { return isUnmodelledTool(command.arguments[0], in: containerNumber) }
+    if memory.buildSteps.contains(containerNumber) {
+      return isUnmodelledTool(command.arguments[0], in: containerNumber)
+    }
     return !command.isLast && standInBehavior(of: containerNumber) == nil && isMeantToKeepRunning(containerNumber)
   }
 
@@ -75,7 +77,8 @@ extension Engine {
     guard gaps.first != nil, isMeantToKeepRunning(containerNumber) else { return nil }
     let container = disk.containers[existing: containerNumber]
     let wouldRestart =
-      container.task?.value.restartsAfterSuccess ?? [.always, .unlessStopped].contains(container.host.value.restartPolicy.name)
+      container.task?.value.restartsAfterSuccess
+      ?? [.always, .unlessStopped].contains(container.host.value.restartPolicy.name)
     return exitCode != 0 || gaps.endedScript && wouldRestart ? gaps.reasonToIgnoreFailure : nil
   }
 

@@ -272,7 +272,8 @@ public struct SimulatedProcess: Sendable {
             out.post(.run(id, command))
           } else if commands[0].persona.value.runsAnything, command.isResultExamined, !(isMain && command.isLast) {
             // A program of an unknown image succeeds without the output that the script expects.
-            out.post(.notModelled("\(command.arguments[0]) is not modelled", isInLoopCondition: command.isInLoopCondition))
+            out.post(
+              .notModelled("\(command.arguments[0]) is not modelled", isInLoopCondition: command.isInLoopCondition))
           }
         case .feed(let id, let bytes): out.post(.feed(id, bytes))
         case .endFeed(let id): out.post(.endFeed(id))

@@ -35,7 +35,9 @@ enum GzipApplet {
       invocation.sink.out += bytes
       return nil
     }
-    guard let target = decompresses ? decompressedName(of: path) : path + ".gz" else { return "\(name): unknown suffix" }
+    guard let target = decompresses ? decompressedName(of: path) : path + ".gz" else {
+      return "\(name): unknown suffix"
+    }
     if invocation.files.exists(target), !options.hasOption("f") { return "\(target) already exists" }
     try invocation.files.write(target, contents: bytes, mode: invocation.files.entry(path)?.mode, at: invocation.now)
     if !options.hasOption("k") { try invocation.files.remove(path) }

@@ -116,9 +116,10 @@ struct TarApplet {
   private func extractOrListArchive(_ invocation: inout Applet.Invocation) throws(TarCommandError) {
     let (bytes, archive): ([UInt8], TarArchive)
     do throws(FileError) {
-      bytes = if let input = invocation.wholeInput { input } else {
-        try invocation.files.read(invocation.absolutePath(of: file))
-      }
+      bytes =
+        if let input = invocation.wholeInput { input } else {
+          try invocation.files.read(invocation.absolutePath(of: file))
+        }
     } catch {
       throw TarCommandError(text: "\(file): Cannot open: \(error.message)")
     }

@@ -76,7 +76,8 @@ public struct JournaledRealEngineEvent: Archivable {
     case .echo(let number, let address, let hops, _):
       kind = 14
       numbers = [number, Int(address.raw), hops]
-    case .ask, .balanced, .readInput, .write, .save, .makeFolder, .exit: preconditionFailure("no packet leads to \(action)")
+    case .ask, .balanced, .readInput, .write, .save, .makeFolder, .exit:
+      preconditionFailure("no packet leads to \(action)")
     }
   }
 
