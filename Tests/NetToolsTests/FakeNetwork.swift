@@ -125,7 +125,7 @@ struct FakeNetwork {
         case .reset: queue.add(.reset(number), after: delay)
         }
       }
-    case .finish, .ask, .balanced, .readInput: break
+    case .finish, .ask, .balanced, .makeFolder, .readInput: break
     case .close(let number), .reset(let number): queue.forget(number)
     case .echo(let number, let address, let hops, _):
       if hops <= routers.count {

@@ -17,13 +17,25 @@ import Testing
   @Test(
     "what only the real tool can do is refused as not modelled",
     arguments: [
-      "curl -T f who", "curl -6 who", "wget -r who", "wget -nc who", "ping -I eth1 who", "traceroute -T who",
+      "curl -T f who", "curl -6 who", "wget -r who", "wget -x who", "ping -I eth7 who", "traceroute -6 who",
       "nc -x proxy who 80", "nc -l 127.0.0.1 80", "dig +trace who", "dig who shop", "dig @10.0.0.9 who",
       "nslookup -port=54 who", "redis-cli -s /sock ping", "ab -X proxy:80 http://who/", "mysqladmin -h who shutdown",
     ])
   func notModelled(command: String) {
     let outcome = network.run(command, flavor: .debian)
     #expect(outcome.errors.includes("is not modelled") && outcome.code == 2 && outcome.dials == 0)
+  }
+
+  @Test(
+    "an option that changes no answer is accepted",
+    arguments: [
+      "curl -fs -y 5 who", "curl -sOJ --tlsv1.2 --limit-rate 1M who/", "wget -qN --progress=dot --no-check-cert who",
+      "dig +short +time=1 +tries=1 +tcp who", "nslookup -timeout=1 who", "ping -c1 -I eth0 who", "nc -zd -w1 who 80",
+      "mysqladmin status -h who -P 80 --ssl-mode=DISABLED",
+    ])
+  func harmlessOptionIsAccepted(command: String) {
+    let outcome = network.run(command, flavor: .debian)
+    #expect(outcome.code == 0, "\(outcome.errors)")
   }
 
   @Test("a public resolver does not know a service's name")

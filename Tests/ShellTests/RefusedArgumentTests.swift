@@ -21,9 +21,9 @@ import Testing
   @Test(
     "an option, value or operand that is not implemented is refused",
     arguments: [
-      "cp -i f g", "rm -i f", "touch -d 2020-01-01 f", "ls -i", "sed -z p f", "sort -d f", "uniq f g", "seq -f %g 3",
+      "touch g; cp -i f g", "rm -i f", "touch -d noon f", "ls -i", "sed -z p f", "sort -M f", "uniq f g", "seq -f %g 3",
       "grep -m many a f", "grep --color=always a f", "stat -c %i f", "dd if=f conv=ucase", "find ! -name f", "id -ug",
-      "find -maxdepth x", "mkdir -m bad d", "read -n 1 a <f", "set -C", "timeout -s BAD 1 true", "whoami root",
+      "find -maxdepth x", "mkdir -m bad d", "read -d x a <f", "set -k", "timeout -s BAD 1 true", "whoami root",
     ])
   func notImplemented(command: String) {
     let run = ShellRunner.run("echo a >f; " + command)

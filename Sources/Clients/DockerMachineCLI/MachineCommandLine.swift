@@ -65,7 +65,6 @@ public enum MachineCommandLine {
       return write(MachineHelpFormatter.commandHelpText(of: command))
     }
     guard let command = MachineCommand.named(verb) else { throw unknown(verb) }
-    try flags.refuseCustomCertificates()
     let session = MachineSession(
       host: host, engine: engine, endpoint: endpoint, line: [program] + commandLine,
       storage: flags.stringValue("storage-path"))
@@ -94,16 +93,6 @@ public enum MachineCommandLine {
       throw CLIError(error.reason, status: 0)
     }
     if flags.boolValue("help") { return session.write(MachineHelpFormatter.commandHelpText(of: command)) }
-    try flags.refuseCustomCertificates()
     try command.run(MachineInvocation(session: session, command: command, flags: flags, arguments: arguments))
-  }
-}
-
-extension ParsedMachineFlags {
-  fileprivate func refuseCustomCertificates() throws(CLIError) {
-    guard let name = given.keys.first(where: { $0.hasPrefix("tls-") }) else { return }
-    throw CLIError(
-      "--\(name) is not modelled, because a lab issues its own certificates. Leave out the --tls flags and the "
-        + "MACHINE_TLS variables.")
   }
 }

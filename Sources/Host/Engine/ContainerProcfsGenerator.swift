@@ -33,6 +33,7 @@ struct ContainerProcfsGenerator: Sendable {
       var folders = [
         ("/proc/", machine), ("/proc/1/", process), ("/proc/self/", process), ("/proc/sys/", settings),
         ("/proc/net/", Self.socketTables(for: ports)), ("/sys/fs/cgroup/", controlGroups),
+        ("/sys/fs/cgroup/", controlGroupsOfVersion1),
       ]
       for other in processes + shellProcesses where other.processID != 1 {
         folders.append(("/proc/\(other.processID)/", Self.files(of: other)))
@@ -128,6 +129,24 @@ struct ContainerProcfsGenerator: Sendable {
       "memory.max": formatLimit(host.memory),
       "memory.swap.max": host.memorySwap > 0 ? String(host.memorySwap - max(0, host.memory)) : "max",
       "pids.max": formatLimit(host.pidsLimit ?? 0),
+    ]
+  }
+
+  /// The limits where cgroup v1 has them. A real kernel has only one version, but many scripts know only this one.
+  private var controlGroupsOfVersion1: SortedMap<String, String> {
+    let host = host.value
+    func formatLimit(_ limit: Int64, default defaultLimit: Int64 = 9_223_372_036_854_771_712) -> String {
+      String(limit > 0 ? limit : defaultLimit)
+    }
+    return [
+      "cpu/cpu.cfs_period_us": formatLimit(host.cpuPeriod, default: 100_000),
+      "cpu/cpu.cfs_quota_us": formatLimit(max(host.cpuQuota, host.nanoCPUs / 10_000), default: -1),
+      "cpu/cpu.shares": formatLimit(host.cpuShares, default: 1_024),
+      "cpuset/cpuset.cpus": host.cpusetCpus.isEmpty ? "0-\(cpus - 1)" : host.cpusetCpus,
+      "memory/memory.limit_in_bytes": formatLimit(host.memory),
+      "memory/memory.memsw.limit_in_bytes": formatLimit(host.memorySwap),
+      "memory/memory.soft_limit_in_bytes": formatLimit(host.memoryReservation),
+      "pids/pids.max": host.pidsLimit.map { String($0) } ?? "max",
     ]
   }
 }

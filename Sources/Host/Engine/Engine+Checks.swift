@@ -1,3 +1,4 @@
+import NetTools
 import SimBase
 import Workloads
 
@@ -16,9 +17,16 @@ extension Engine {
     {
       isUp ? BuiltinCommandResult(output: text + "\n") : BuiltinCommandResult(code: code, error: refusal + "\n")
     }
+    /// Returns whether a client that has no network model of its own names this container and one of its ports.
+    func targetsThisContainer(portFlag: String, defaultPort: String) -> Bool {
+      let container = disk.containers[existing: containerNumber]
+      let names = [container.hostname, container.name] + container.endpoints.compactMap { $0.address?.description }
+      let ports = listeningPorts(of: containerNumber).map { String($0.number) }
+      return Self.targetsOwnServer(commandLine, portFlag: portFlag, ports: ports + [defaultPort], otherNames: names)
+    }
     switch name {
     case "pg_isready":
-      guard Self.targetsOwnServer(commandLine, portFlag: "-p", defaultPort: "5432") else { return nil }
+      guard Self.targetsOwnServer(commandLine, portFlag: "-p", ports: ["5432"]) else { return nil }
       if commandLine.contains("-q") || commandLine.contains("--quiet") {
         return BuiltinCommandResult(code: isUp ? 0 : 2)
       }
@@ -26,8 +34,8 @@ extension Engine {
       return BuiltinCommandResult(
         code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
-      guard Self.targetsOwnServer(commandLine, portFlag: "-P", defaultPort: "3306"),
-        commandLine.contains(where: ["ping", "status", "version"].contains)
+      guard Self.targetsOwnServer(commandLine, portFlag: "-P", ports: ["3306"]),
+        commandLine.contains(where: NetTool.isMySQLAdminQuestion)
       else { return nil }
       return healthCheckResult(
         successOutput: commandLine.contains("ping")
@@ -35,26 +43,28 @@ extension Engine {
         failureMessage: "\(name): connect to server at 'localhost' failed\nerror: 'Can't connect to local server'")
     case "healthcheck.sh": return BuiltinCommandResult(code: isUp ? 0 : 1)
     case "rabbitmq-diagnostics", "rabbitmqctl":
-      let questions: [String] = ["ping", "status", "await_startup", "is_running", "node_health_check"]
+      let questions: [String] = [
+        "ping", "status", "await_startup", "is_running", "node_health_check", "cluster_status",
+      ]
       guard commandLine.contains(where: { questions.contains($0) || $0.hasPrefix("check_") }) else { return nil }
       return healthCheckResult(
         successOutput: commandLine.contains("ping") ? "Ping succeeded" : "Node rabbit@localhost is up and running",
         failureMessage: "Error: unable to perform an operation on node 'rabbit@localhost'.", failureExitCode: 69)
     case "mongo", "mongosh":
-      guard Self.targetsOwnServer(commandLine, portFlag: "--port", defaultPort: "27017") else { return nil }
+      guard targetsThisContainer(portFlag: "--port", defaultPort: "27017") else { return nil }
       guard commandLine.contains(where: { $0.includes("ping") || $0.includes("hello") }) else { return nil }
       return healthCheckResult(
         successOutput: commandLine.contains { $0.includes(".ok") } ? "1" : "{ ok: 1 }",
         failureMessage: "MongoNetworkError: connect ECONNREFUSED 127.0.0.1:27017")
     case "psql":
-      guard Self.targetsOwnServer(commandLine, portFlag: "-p", defaultPort: "5432") else { return nil }
+      guard targetsThisContainer(portFlag: "-p", defaultPort: "5432") else { return nil }
       guard let query = commandLine.last?.lowercased(), query.hasPrefix("select 1") else { return nil }
       return healthCheckResult(
         successOutput: " ?column? \n----------\n        1\n(1 row)\n",
         failureMessage: "psql: error: connection to server on socket \"/var/run/postgresql/.s.PGSQL.5432\" failed",
         failureExitCode: 2)
     case "mariadb", "mysql":
-      guard Self.targetsOwnServer(commandLine, portFlag: "-P", defaultPort: "3306") else { return nil }
+      guard targetsThisContainer(portFlag: "-P", defaultPort: "3306") else { return nil }
       guard let query = commandLine.last?.lowercased(), query.includes("select 1") else { return nil }
       return healthCheckResult(
         successOutput: "1\n1", failureMessage: "ERROR 2002 (HY000): Can't connect to local server through socket")
@@ -68,10 +78,13 @@ extension Engine {
   }
 
   /// Returns whether a client's command names neither another host nor another port.
-  private static func targetsOwnServer(_ commandLine: [String], portFlag: String, defaultPort: String) -> Bool {
+  private static func targetsOwnServer(
+    _ commandLine: [String], portFlag: String, ports: [String], otherNames: [String] = []
+  ) -> Bool {
     let host = optionValue("-h", or: "--host", in: commandLine) ?? "localhost"
-    let port = optionValue(portFlag, or: "--port", in: commandLine) ?? defaultPort
-    return host.hasPrefix("/") || ["localhost", "127.0.0.1", "::1", "0.0.0.0"].contains(host) && port == defaultPort
+    let port = optionValue(portFlag, or: "--port", in: commandLine)
+    let names = ["localhost", "127.0.0.1", "::1", "0.0.0.0"] + otherNames
+    return host.hasPrefix("/") || names.contains(host) && port.map(ports.contains) != false
   }
 
   private static func optionValue(_ short: String, or long: String, in commandLine: [String]) -> String? {

@@ -16,16 +16,6 @@ extension Engine {
     return found
   }
 
-  /// Returns the container that listens on a port in a network namespace. This is either the container that created the
-  /// namespace or one that has joined it.
-  public func listeningContainer(in namespace: ContainerID, on port: ContainerPort) -> ContainerID? {
-    if isListening(namespace, on: port) { return namespace }
-    return containers.first { other in
-      other.sharedNamespace != nil && self.networkNamespaceOwner(of: other.id)?.id == namespace
-        && isListening(other.id, on: port)
-    }?.id
-  }
-
   /// Returns the container that listens on a port in the host's network namespace, if any.
   public func hostNetworkListener(on port: ContainerPort) -> ContainerID? {
     containers.first { $0.host.value.effectiveNetworkMode == "host" && isListening($0.id, on: port) }?.id

@@ -47,6 +47,8 @@ struct IPQuery {
     switch (object, word) {
     case (_, "dev") where !words.isEmpty: device = words.removeFirst()
     case (.address, "up"), (.link, "up"): break  // Every interface is up.
+    case (.address, "primary"), (.address, "permanent"): break  // So is every address.
+    case (.route, "table") where words.first == "main": words.removeFirst()
     case (.address, "scope"):
       scope = words.popFirst().flatMap(Scope.init)
       if scope == nil { throw .notModelled("a scope other than global and host") }

@@ -7,20 +7,34 @@ enum InspectionTool: String, CaseIterable {
   var syntax: ToolSyntax {
     switch self {
     case .arp: ToolSyntax("a n")
-    case .clear: ToolSyntax(maxOperands: 0)
-    case .df: ToolSyntax("h|human-readable k m P|portability T|print-type a|all t|type= x|exclude-type=")
-    case .free: ToolSyntax("b|bytes k|kibi m|mebi g|gibi h|human", maxOperands: 0)
-    case .hostname: ToolSyntax("i|ip-address I|all-ip-addresses s|short f|fqdn d|domain", maxOperands: 1)
-    case .ifconfig: ToolSyntax("a")
-    case .ip: ToolSyntax("4 6 o|oneline brief|br f|family=")
-    case .mount: ToolSyntax("t|types= l")
-    case .netstat: ToolSyntax("t|tcp u|udp l|listening a|all n|numeric p|programs 4 6 W|wide r|route", maxOperands: 0)
+    case .clear: ToolSyntax(ignored: "x", maxOperands: 0)
+    case .df:
+      ToolSyntax(
+        "h|human-readable k m P|portability T|print-type a|all t|type= x|exclude-type=",
+        ignored: "l|local v sync no-sync B|block-size=1K,K,1024")
+    case .free:
+      ToolSyntax("b|bytes k|kibi m|mebi g|gibi h|human", ignored: "w|wide l|lohi t|total c|count=1", maxOperands: 0)
+    case .hostname: ToolSyntax("i|ip-address I|all-ip-addresses s|short f|fqdn|long d|domain", maxOperands: 1)
+    case .ifconfig: ToolSyntax("a", ignored: "v")
+    case .ip:
+      ToolSyntax(
+        "4 6 o|oneline brief|br f|family=",
+        ignored: "c|color? d|details h|human-readable iec N|Numeric r|resolve a|all p|pretty")
+    case .mount: ToolSyntax("t|types= l", ignored: "v|verbose n|no-mtab")
+    case .netstat:
+      ToolSyntax(
+        "t|tcp u|udp l|listening a|all n|numeric p|programs 4 6 r|route w|raw x|unix",
+        ignored: "W|wide e|extend o|timers v|verbose N|symbolic F|fib numeric-hosts numeric-ports numeric-users",
+        maxOperands: 0)
     case .pgrep: ToolSyntax("f|full x|exact l|list-name a|list-full c|count n|newest o|oldest", maxOperands: 1)
     case .pidof: ToolSyntax("s q x c o=")
     case .ps: ToolSyntax("e|A a x w f u o|format= p|pid= C= no-headers", maxOperands: 0)
-    case .route: ToolSyntax("n", maxOperands: 0)
-    case .ss: ToolSyntax("t|tcp u|udp l|listening a|all n|numeric p|processes 4|ipv4 6|ipv6 H|no-header")
-    case .top: ToolSyntax("b c n# d=", maxOperands: 0)
+    case .route: ToolSyntax("n|numeric", ignored: "4 e|extend v|verbose F|fib A=inet", maxOperands: 0)
+    case .ss:
+      ToolSyntax(
+        "t|tcp u|udp l|listening a|all n|numeric p|processes 4|ipv4 6|ipv6 H|no-header w|raw x|unix",
+        ignored: "e|extended o|options m|memory i|info r|resolve O|oneline")
+    case .top: ToolSyntax("b c n# d=", ignored: "H 1 S w? o=", maxOperands: 0)
     case .uptime: ToolSyntax(maxOperands: 0)
     }
   }

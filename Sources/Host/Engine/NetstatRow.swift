@@ -39,6 +39,10 @@ public struct NetstatRow: Sendable {
       throw .notModelled("a list of connections (add -l for the listening sockets)")
     }
     var shown = sockets
+    if !options.hasOption("t"), !options.hasOption("u") {
+      if options.hasOption("x") { throw .notModelled("a list of Unix sockets") }
+      if options.hasOption("w") { return [] }
+    }
     if !filter.isEmpty {
       guard filter.count == 2, ["sport", "src"].contains(filter[0]), let port = UInt16(filter[1]) else {
         throw .notModelled("a filter other than `sport = :PORT`")

@@ -18,7 +18,8 @@ struct ApacheBenchOptions {
   private let options: ParsedToolArguments
 
   private static let syntax: ToolSyntax = ToolSyntax(
-    "n= c= t# s= T= p= l r k h i C= H= A= d q m=", notModelled: "B E I P S V X Z b e f g u v w x y z")
+    "n= c= t# s= T= p= l r k h i C= H= A= d q m=", ignored: "E= I P= S Z= b= f= v=0,1 x= y= z=",
+    notModelled: "B V X e g u w")
 
   init(_ arguments: ArraySlice<String>) throws(ToolUsageError) {
     let options = try Self.syntax.parse(arguments, of: "ab") { error in

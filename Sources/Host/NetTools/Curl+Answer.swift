@@ -22,6 +22,7 @@ extension Curl {
     in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     stage = .answering
+    stallDeadline = options.stallLimit.map { now + $0 }
     reader = HTTPMessageReader(isAnswer: true, answersHead: options.isHead)
     let isPlain = isRedirected || options.putsDataInURL
     let read = { [input] (name: String) in name == "-" ? input : context.read(name) }
@@ -56,6 +57,7 @@ extension Curl {
     _ bytes: [UInt8], in context: ProgramEnvironment, at now: Instant, into out: inout Outbox<NetworkProgramAction>
   ) {
     facts.answered = facts.answered ?? now
+    stallDeadline = options.stallLimit.map { now + $0 }
     for part in reader.parseParts(bytes) {
       switch part {
       case .head(let head):
@@ -181,6 +183,7 @@ extension Curl {
   {
     connectDeadline = nil
     deadline = nil
+    stallDeadline = nil
     facts.end = now
     if showsMeter, options.showsBar, error == nil { out.writeError(String(repeating: "#", count: 72) + " 100.0%") }
     if showsMeter, !options.showsBar { out.writeError(CurlProgressMeter.formatStatusLine(facts, at: now)) }

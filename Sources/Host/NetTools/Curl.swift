@@ -76,6 +76,7 @@ struct Curl: SimulatedNetworkProgram {
   var wakeTime: Instant?
   var connectDeadline: Instant?
   var deadline: Instant?
+  var stallDeadline: Instant?
 
   init(_ arguments: ArraySlice<String>, isTerminal: Bool, version: String) throws(ToolUsageError) {
     let operations = try CurlOptions.parseOptionGroups(arguments, version: version)
@@ -84,7 +85,7 @@ struct Curl: SimulatedNetworkProgram {
     self.isTerminal = isTerminal
   }
 
-  var nextDeadline: Instant? { earliest(wakeTime, earliest(connectDeadline, deadline)) }
+  var nextDeadline: Instant? { earliest(earliest(wakeTime, stallDeadline), earliest(connectDeadline, deadline)) }
 
   mutating func step(
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
@@ -130,6 +131,9 @@ struct Curl: SimulatedNetworkProgram {
     if let wake = wakeTime, wake <= now {
       self.wakeTime = nil
       if stage == .pausing { startTransfer(in: context, at: now, into: &out) }
+    } else if let stallDeadline, stallDeadline <= now, let limit = options.stallLimit {
+      let text = "Operation too slow. Less than 1 bytes/sec transferred the last \(limit.seconds) seconds"
+      failTransfer(with: CurlError(code: 28, text: text, reason: ": timeout"), at: now, into: &out)
     } else if [connectDeadline, deadline].contains(where: { $0.map { $0 <= now } ?? false }) {
       let time = now - facts.start
       switch stage {

@@ -62,6 +62,9 @@ struct CurlOptions {
       throw ToolUsageError("curl: option \(option): expected a proper numerical parameter\(advice)", code: 2)
     }
     urls = options.parsedOptions.filter { $0.name == "url" }.map(\.value) + options.operands
+    if options.hasOption("output-dir"), options.hasOption("O") || options.hasOption("remote-name-all") {
+      throw ToolUsageError(tool: "curl", notModelled: "--output-dir with -O", remedy: "name the file with -o")
+    }
     if urls.isEmpty { throw ToolUsageError("curl: (2) no URL specified\(advice)", code: 2) }
     outputs = options.parsedOptions.compactMap { given in
       switch given.name {
@@ -72,7 +75,7 @@ struct CurlOptions {
     }
   }
 
-  /// The options of the last two lines change nothing for plain HTTP/1 over IPv4, which is all that a lab has.
+  /// The ignored options concern TLS, other protocols than HTTP/1 over IPv4, tuning, or files' attributes.
   private static let syntax: ToolSyntax = ToolSyntax(
     """
     s|silent S|show-error f|fail fail-with-body fail-early i|include|show-headers I|head L|location|location-trusted
@@ -81,17 +84,36 @@ struct CurlOptions {
     e|referer= b|cookie= c|cookie-jar= r|range= D|dump-header= connect-timeout= retry= retry-delay= retry-max-time=
     retry-connrefused retry-all-errors resolve= max-redirs= 0|http1.0 url= no-progress-meter #|progress-bar
     compressed x|proxy= U|proxy-user= noproxy=
-    k|insecure cacert= E|cert= 1|tlsv1 no-sessionid http1.1|http2 4|ipv4 N|no-buffer no-keepalive tcp-nodelay
-    path-as-is q|disable
+    y|speed-time# Y|speed-limit# output-dir= oauth2-bearer=
     """,
+    ignored: """
+      k|insecure cacert= capath= E|cert= cert-status cert-type= ciphers= crlfile= curves= key= key-type= pass= engine=
+      pinnedpubkey= 1|tlsv1 tlsv1.0 tlsv1.1 tlsv1.2 tlsv1.3 tls-max= tls13-ciphers= tlsauthtype= tlspassword= tlsuser=
+      2|sslv2 3|sslv3 ssl ssl-reqd ssl-allow-beast ssl-auto-client-cert ssl-no-revoke ssl-revoke-best-effort
+      no-sessionid no-alpn no-npn false-start egd-file= random-file= hsts= alt-svc= doh-insecure doh-cert-status
+      proxy-insecure proxy-cacert= proxy-capath= proxy-cert= proxy-cert-type= proxy-ciphers= proxy-crlfile= proxy-key=
+      proxy-key-type= proxy-pass= proxy-pinnedpubkey= proxy-tlsv1 proxy-basic proxy-anyauth basic anyauth
+      http1.1|http2 http0.9 4|ipv4 N|no-buffer no-keepalive keepalive-time= tcp-nodelay tcp-fastopen limit-rate=
+      expect100-timeout= happy-eyeballs-timeout-ms= local-port= path-as-is q|disable n|netrc netrc-optional
+      j|junk-session-cookies J|remote-header-name R|remote-time xattr C|continue-at=-,0 remove-on-error
+      Z|parallel parallel-immediate parallel-max= styled-output no-styled-output suppress-connect-headers trace-time
+      tr-encoding form-escape proto-redir= proto-default=http proto==http,http,all a|append B|use-ascii
+      l|list-only P|ftp-port= Q|quote= t|telnet-option= disable-eprt disable-epsv ftp-pasv ftp-create-dirs ftp-method=
+      ftp-skip-pasv-ip compressed-ssh hostpubmd5= hostpubsha256= pubkey= mail-from= mail-rcpt= mail-auth= sasl-ir
+      """,
     notModelled: """
-      2 3 6 C J K R T Y Z a j n y z config connect-to continue-at create-dirs interface ipv6 limit-rate netrc parallel
-      upload-file
+      6 ipv6 K config T upload-file z time-cond connect-to interface p proxytunnel digest negotiate ntlm netrc-file
+      aws-sigv4 unix-socket abstract-unix-socket dns-servers doh-url http2-prior-knowledge http3 socks4 socks5
+      socks5-hostname max-filesize no-clobber post301 post302 post303 raw request-target stderr trace trace-ascii
+      url-query etag-compare etag-save haproxy-protocol rate create-dirs
       """)
 
   /// Returns the destination for the URL at this index.
   func outputDestination(forURLAt index: Int) -> OutputDestination {
-    if index < outputs.count { return outputs[index] }
+    if index < outputs.count {
+      guard case .file(let name) = outputs[index], let folder = options["output-dir"] else { return outputs[index] }
+      return .file(folder + "/" + name)
+    }
     return options.hasOption("remote-name-all") ? .named : .standard
   }
 
@@ -114,6 +136,10 @@ struct CurlOptions {
   var headFile: String? { options["D"] }
   var writeOut: String? { options["w"] }
   var duration: Duration? { parseDurationOption("m") }
+  /// How long a transfer may receive nothing (`-y`, `-Y`).
+  var stallLimit: Duration? {
+    options.hasOption("y") ? parseDurationOption("y") : options["Y"].map { _ in .seconds(30) }
+  }
   var connectDuration: Duration { parseDurationOption("connect-timeout") ?? .seconds(300) }
   var retries: Int { Int(options["retry"] ?? "0") ?? 0 }
   var retryDelay: Duration? { parseDurationOption("retry-delay") }
@@ -225,6 +251,9 @@ struct CurlOptions {
     }
     addDefaultHeader(
       "Authorization", value: (options["u"] ?? url.credentials).map { "Basic " + Base64.encode(Array($0.utf8)) })
+    if !options.hasOption("u") {
+      addDefaultHeader("Authorization", value: options["oauth2-bearer"].map { "Bearer " + $0 })
+    }
     addDefaultHeader("Range", value: options["r"].map { "bytes=" + $0 })
     let agent = options["A"] ?? "curl/\(version)"
     addDefaultHeader("User-Agent", value: agent.isEmpty ? nil : agent)

@@ -35,8 +35,8 @@ struct Dig: SimulatedNetworkProgram {
           throw ToolUsageError(tool: "dig", notModelled: "\(word) \(value)")
         }
       } else if word.hasPrefix("-") {
-        if ["-6", "-u"].contains(word) { throw ToolUsageError(tool: "dig", notModelled: "the option \(word)") }
-        if !["-4", "-r"].contains(word) { throw ToolUsageError("Invalid option: \(word)\n\(Dig.usage)") }
+        if word == "-6" { throw ToolUsageError(tool: "dig", notModelled: "the option \(word)") }
+        if !["-4", "-m", "-r", "-u"].contains(word) { throw ToolUsageError("Invalid option: \(word)\n\(Dig.usage)") }
       } else if Dig.types.contains(word.uppercased()), type.isEmpty {
         type = word.uppercased()
       } else if word.uppercased() != "IN" {
@@ -53,6 +53,16 @@ struct Dig: SimulatedNetworkProgram {
   }
 
   private static let types = ["A", "AAAA", "PTR", "MX", "TXT", "NS", "SOA", "SRV", "CNAME", "ANY", "HTTPS"]
+  private static let displayOptionNames: [String] = [
+    "short", "cmd", "comments", "question", "answer", "stats", "authority", "additional", "tcp", "ttlid", "class",
+  ]
+  /// The options that concern retries, flags and extensions of the query, or kinds of records that a lab lacks.
+  private static let ignoredOptionNames: [String] = [
+    "timeout", "tries", "retry", "recurse", "search", "defname", "ndots", "vc", "aaflag", "aaonly", "adflag", "cdflag",
+    "rdflag", "badcookie", "besteffort", "bufsize", "cookie", "crypto", "dnssec", "do", "edns", "ednsflags", "ednsopt",
+    "expire", "fail", "idnin", "idnout", "ignore", "keepalive", "keepopen", "multiline", "nsid", "onesoa", "padding",
+    "rrcomments", "split", "subnet",
+  ]
   private static let usage = """
     Usage:  dig [@global-server] [domain] [q-type] [q-class] {q-opt}
                 {global-d-opt} host [@local-server] {local-d-opt}
@@ -65,12 +75,15 @@ struct Dig: SimulatedNetworkProgram {
     throws(ToolUsageError)
   {
     let isOff = option.hasPrefix("no")
-    let name = String(isOff ? option.dropFirst(2) : option)
+    let typed = String((isOff ? option.dropFirst(2) : option).prefix { $0 != "=" })
+    // An option may be abbreviated, as in `+time=1`.
+    let known = ["all"] + displayOptionNames + ignoredOptionNames
+    let name = known.contains(typed) || typed.count < 2 ? typed : known.first { $0.hasPrefix(typed) } ?? typed
     if name == "all" {
       for part in ["cmd", "comments", "question", "answer", "stats"] { options[part] = !isOff }
-    } else if ["short", "cmd", "comments", "question", "answer", "stats", "authority", "additional"].contains(name) {
+    } else if displayOptionNames.contains(name) {
       options[name] = !isOff
-    } else {
+    } else if !ignoredOptionNames.contains(name), !isOff {
       throw ToolUsageError(tool: "dig", notModelled: "the option +\(option)")
     }
   }
@@ -126,7 +139,8 @@ struct Dig: SimulatedNetworkProgram {
     }
     if isOutputSectionEnabled("answer"), !values.isEmpty {
       if isOutputSectionEnabled("comments") { out.print(";; ANSWER SECTION:") }
-      for value in values { out.print(Dig.padWithTabs(name, to: 24) + "600\tIN\t\(question.typeName)\t\(value)") }
+      let columns = (isOutputSectionEnabled("ttlid") ? "600\t" : "") + (isOutputSectionEnabled("class") ? "IN\t" : "")
+      for value in values { out.print(Dig.padWithTabs(name, to: 24) + "\(columns)\(question.typeName)\t\(value)") }
       if isOutputSectionEnabled("comments") { out.print("") }
     }
     if isOutputSectionEnabled("stats") {
@@ -145,7 +159,7 @@ struct Dig: SimulatedNetworkProgram {
     let size = 12 + (name == "." ? 1 : name.utf8.count + 1) + 4 + sizes.reduce(0, +)
     return """
       ;; Query time: \((now - start).milliseconds) msec
-      ;; SERVER: \(server)#53(\(server)) (UDP)
+      ;; SERVER: \(server)#53(\(server)) (\(displayOptions["tcp"] == true ? "TCP" : "UDP"))
       ;; WHEN: \(date)
       ;; MSG SIZE  rcvd: \(size)
 

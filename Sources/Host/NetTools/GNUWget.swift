@@ -120,12 +120,12 @@ struct GNUWget: SimulatedNetworkProgram {
     let last = url.target.split(separator: "/", omittingEmptySubsequences: false).last.map(String.init) ?? ""
     let name = (options.folder.map { $0 + "/" } ?? "") + (last.isEmpty ? "index.html" : last)
     fileName = options.output ?? name
-    if options.resumes, options.output == nil, context.read(fileName) != nil {
-      out.writeError("wget: resuming a download is not modelled; leave out -c")
-      return out.post(.exit(2))
+    if options.keepsFiles, options.output == nil, context.read(fileName) != nil {
+      logProgress("File ‘\(fileName)’ already there; not retrieving.\n\n", into: &out)
+      return startNextURL(in: context, at: now, into: &out)
     }
     var number = 0
-    while options.output == nil, context.read(fileName) != nil {
+    while options.output == nil, !options.replacesFiles, context.read(fileName) != nil {
       number += 1
       fileName = "\(name).\(number)"
     }

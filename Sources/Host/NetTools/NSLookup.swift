@@ -14,6 +14,11 @@ struct NSLookup: SimulatedNetworkProgram {
   private var questions: [DNSLookup]
   private var answers: [DNSLookupResult?]
 
+  private static let ignoredOptions: [String] = [
+    "debug", "nodebug", "d2", "nod2", "timeout", "retry", "ndots", "vc", "novc", "recurse", "norecurse", "search",
+    "nosearch", "fail", "nofail", "sil",
+  ]
+
   init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     var type = ""
     var operands: [String] = []
@@ -25,7 +30,9 @@ struct NSLookup: SimulatedNetworkProgram {
       let parts = word.drop { $0 == "-" }.split(separator: "=", maxSplits: 1)
       if parts.count == 2, ["type", "query", "querytype", "q", "t"].contains(parts[0]) {
         type = parts[1].uppercased()
-      } else if flavor == .busybox, parts.first != "debug" {
+      } else if Self.ignoredOptions.contains(String(parts.first ?? "")) || ["-port=53", "-class=IN"].contains(word) {
+        continue
+      } else if flavor == .busybox {
         throw BusyboxUsageMessages.usageError(for: "nslookup", optionError: .unknown(String(word.dropFirst())))
       } else {
         throw ToolUsageError(tool: "nslookup", notModelled: "the option \(word)")

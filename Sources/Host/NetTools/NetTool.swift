@@ -21,6 +21,12 @@ public enum NetTool {
   /// The `curl` version in Alpine 3.22 and Debian 13.
   public static let defaultCurlVersion = "8.14.1"
 
+  /// Returns whether a command of `mysqladmin`, which may be abbreviated, leaves the server and its data as they are.
+  public static func isMySQLAdminQuestion(_ command: String) -> Bool {
+    let questions = ["ping", "status", "version", "processlist", "extended-status", "variables", "refresh", "reload"]
+    return command.hasPrefix("flush-") || command.count > 2 && questions.contains { $0.hasPrefix(command) }
+  }
+
   /// Creates the program for a command line, or returns nil if the command is not a network tool. `isTerminal` says
   /// whether standard output is a terminal.
   public static func makeProgram(

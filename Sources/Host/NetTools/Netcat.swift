@@ -15,6 +15,8 @@ struct Netcat: SimulatedNetworkProgram {
   private let transport: TransportProtocol
   private let timeout: Duration?
   private let isScan: Bool
+  private let sendsCRLF: Bool
+  private let ignoresInput: Bool
   private let verbosity: Int
   /// Whether the connection is half-closed at the end of standard input.
   private let halfClosesAtEOF: Bool
@@ -35,9 +37,11 @@ struct Netcat: SimulatedNetworkProgram {
   private var isInputOver = false
   private var isPeerOver = false
 
-  private static let busyboxSyntax: ToolSyntax = ToolSyntax("n u v z l k w= p=", notModelled: "e i o s", maxOperands: 2)
+  private static let busyboxSyntax: ToolSyntax = ToolSyntax(
+    "n u v z l k w= p=", ignored: "i= s=0.0.0.0", notModelled: "e o", maxOperands: 2)
   private static let openBSDSyntax: ToolSyntax = ToolSyntax(
-    "4 n u v z l k N w= p= q#", notModelled: "6 C D F I M O S T U V W X Z d i m r s t x", maxOperands: 2)
+    "4 n u v z l k N C d w= p= q#", ignored: "b D r t I= O= M= m= T= V= i= s=0.0.0.0", notModelled: "6 F S U W X Z x",
+    maxOperands: 2)
 
   /// Creates the `nc` program for these arguments: a client, or with `-l` a listener.
   static func makeProgram(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError)
@@ -59,7 +63,6 @@ struct Netcat: SimulatedNetworkProgram {
     guard options.operands.count > 1 else {
       throw flavor == .busybox ? BusyboxUsageMessages.usageError(for: "nc") : ToolUsageError("nc: missing port number")
     }
-    if options.hasOption("p") { throw ToolUsageError(tool: "nc", notModelled: "a source port (-p)") }
     if options.hasOption("n"), flavor == .debian, IPv4Address(typed: host) == nil {
       throw ToolUsageError(
         "nc: getaddrinfo for host \"\(host)\" port \(options.operands[1]): Name or service not known")
@@ -79,6 +82,8 @@ struct Netcat: SimulatedNetworkProgram {
     } else {
       timeout = nil
     }
+    sendsCRLF = options.hasOption("C")
+    ignoresInput = options.hasOption("d")
     isScan = options.hasOption("z")
     verbosity = options.allValues(of: "v").count
     halfClosesAtEOF = flavor == .busybox || options.hasOption("N") || options.hasOption("q")
@@ -136,7 +141,9 @@ struct Netcat: SimulatedNetworkProgram {
       }
       isPeerOver = true
       exitIfFinished(into: &out)
-    case .input(let bytes): handleInput(bytes, at: now, into: &out)
+    case .input(let bytes):
+      let sent = sendsCRLF ? bytes.flatMap { $0 == 10 ? [13, $0] : [$0] } : bytes
+      handleInput(sent, at: now, into: &out)
     case .inputEnded:
       isInputOver = true
       if isUp, !isScan { handleEndOfInput(at: now, into: &out) }
@@ -237,7 +244,7 @@ struct Netcat: SimulatedNetworkProgram {
   private mutating func resetIdleTimer(from now: Instant) { deadline = timeout.map { now + $0 } }
 
   private mutating func handleInput(_ bytes: [UInt8], at now: Instant, into out: inout Outbox<NetworkProgramAction>) {
-    if isScan || isPeerOver { return }
+    if isScan || ignoresInput || isPeerOver { return }
     if isUp {
       out.post(.send(.outgoing(index), bytes))
       resetIdleTimer(from: now)

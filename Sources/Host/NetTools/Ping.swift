@@ -19,6 +19,8 @@ struct Ping: SimulatedNetworkProgram {
   private let size: Int
   private let hops: Int
   private let isQuiet: Bool
+  /// The interface or address that `-I` names.
+  private let source: String?
 
   private var address: IPv4Address?
   private var account = PingStatistics()
@@ -33,7 +35,8 @@ struct Ping: SimulatedNetworkProgram {
   private var heldLines: [String] = []
 
   private static let syntax: ToolSyntax = ToolSyntax(
-    "q v c= s= t= w= W= n i= 4", notModelled: "6 A D I M O a b f p", maxOperands: 1)
+    "q c= s= t= w= W= n i= I= A M=", ignored: "4 v a b B C d D L O U e= l= m= p= Q= S=", notModelled: "6 f R T",
+    maxOperands: 1)
 
   init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     let options = try Self.syntax.parse(arguments, of: "ping") { error in
@@ -52,11 +55,14 @@ struct Ping: SimulatedNetworkProgram {
     size = numbers.size ?? 56
     hops = numbers.hops ?? 64
     // An interval of zero sends a hundred requests a second; the rate never exceeds a thousand.
-    let pause = try Ping.parseDuration(options["i"], flavor: flavor) ?? .seconds(1)
+    let pause = try Ping.parseDuration(options["i"], flavor: flavor) ?? (options.hasOption("A") ? .zero : .seconds(1))
     interval = pause == .zero ? .milliseconds(10) : max(pause, .milliseconds(1))
     timeout = try Ping.parseDuration(options["W"], flavor: flavor) ?? .seconds(10)
     duration = try Ping.parseDuration(options["w"], flavor: flavor)
     isQuiet = options.hasOption("q")
+    source = options["I"]
+    // Such a packet fits every usual link, also an encrypted overlay.
+    if options["M"] == "do", size > 1_372 { throw ToolUsageError(tool: "ping", notModelled: "-M do with this size") }
     // iputils does no reverse lookup if the host was given as an address.
     if flavor == .busybox || options.hasOption("n") || IPv4Address(typed: host) != nil { peer = "" }
   }
@@ -70,7 +76,7 @@ struct Ping: SimulatedNetworkProgram {
     switch event {
     case .started:
       if let address = IPv4Address(typed: host) {
-        startPinging(address, at: now, into: &out)
+        startPinging(address, in: context, at: now, into: &out)
       } else {
         out.post(.resolve(DNSLookup(host)))
       }
@@ -78,7 +84,7 @@ struct Ping: SimulatedNetworkProgram {
       if question.kind == .pointer {
         handleReverseLookup(answer, at: now, into: &out)
       } else if case .addresses(let addresses) = answer, let first = addresses.first {
-        startPinging(first, at: now, into: &out)
+        startPinging(first, in: context, at: now, into: &out)
       } else {
         out.writeError(
           "ping: " + NetworkErrorMessages.unresolvedHostMessage(host, lookupResult: answer, flavor: flavor))
@@ -98,19 +104,46 @@ struct Ping: SimulatedNetworkProgram {
   }
 
   private mutating func startPinging(
-    _ address: IPv4Address, at now: Instant,
+    _ address: IPv4Address, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
+    var from = ""
+    if let source {
+      guard let own = Self.address(ofSource: source, onRouteTo: address, among: context.addresses) else {
+        out.writeError("ping: -I \(source) is not modelled unless the route to \(address) starts there; leave it out")
+        return out.post(.exit(2))
+      }
+      let isAddress = IPv4Address(source) != nil
+      if flavor == .debian {
+        from = " from \(own) \(isAddress ? "" : source):"
+      } else if isAddress {
+        from = " from \(own)"
+      }
+    }
     self.address = address
     switch flavor {
     case .busybox:
-      out.print("PING \(host) (\(address)): \(size) data bytes")
+      out.print("PING \(host) (\(address))\(from): \(size) data bytes")
     case .debian:
-      out.print("PING \(host) (\(address)) \(size)(\(size + 28)) bytes of data.")
+      out.print("PING \(host) (\(address))\(from) \(size)(\(size + 28)) bytes of data.")
     }
     deadline = duration.map { now + $0 }
     nextPing = now
     sendNextPingOrExit(at: now, into: &out)
+  }
+
+  /// Returns the address of an interface if packets to `target` leave through it anyway. A program does not know its
+  /// subnets, so the route is taken to start at the address that is nearest to the target.
+  private static func address(ofSource source: String, onRouteTo target: IPv4Address, among addresses: [IPv4Address])
+    -> IPv4Address?
+  {
+    if target.isLoopback { return ["lo", "127.0.0.1"].contains(source) ? IPv4Address(127, 0, 0, 1) : nil }
+    let named = addresses.enumerated().first { source == "eth\($0.offset)" || source == $0.element.description }?
+      .element
+    // Other networks are reached through the gateway bridge, which follows the first overlay.
+    let nearest = addresses.min { $0.raw ^ target.raw < $1.raw ^ target.raw }
+    let isNear = nearest.map { $0.raw ^ target.raw < 1 << 16 } ?? false
+    return named == (isNear ? nearest : addresses.prefix(2).last) ? named : nil
   }
 
   /// Sends the next echo request if it is due, or exits if a deadline has passed.

@@ -39,7 +39,8 @@ struct RedisCLI: SimulatedNetworkProgram {
 
   private static let syntax: ToolSyntax = ToolSyntax(
     "h= p= a|pass= n# r# i= u= x c 2 e raw no-raw user= no-auth-warning version",
-    notModelled: "3 D X d s t bigkeys cluster csv eval json latency pipe scan stat tls", stopsAtFirstOperand: true)
+    ignored: "3 4 t= verbose insecure sni= cacert= cacertdir= cert= key= show-pushes=",
+    notModelled: "D X d s bigkeys cluster csv eval json latency pipe scan stat tls", stopsAtFirstOperand: true)
 
   init(_ arguments: ArraySlice<String>, isTerminal: Bool) throws(ToolUsageError) {
     var options = try Self.syntax.parse(arguments, of: "redis-cli") { error in

@@ -17,7 +17,7 @@ struct Telnet: SimulatedNetworkProgram {
   private var isInputOver = false
 
   private static let syntax: ToolSyntax = ToolSyntax(
-    "4", notModelled: "6 8 E F K L S X a c d e f k l n r x", maxOperands: 2)
+    ignored: "4 8 a c d E F f K L r x e= k= l= n= S= X=", notModelled: "6", maxOperands: 2)
 
   init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation, isTerminal: Bool) throws(ToolUsageError) {
     let options = try Self.syntax.parse(arguments, of: "telnet") { error in

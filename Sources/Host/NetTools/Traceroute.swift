@@ -31,7 +31,10 @@ struct Traceroute: SimulatedNetworkProgram {
   private var isAsking = false
 
   private static let syntax: ToolSyntax = ToolSyntax(
-    "4 I U n m= q= w=", notModelled: "6 F N T d f i l p r s t v z", maxOperands: 1)
+    "n m|max-hops= q|queries= w|wait=",
+    ignored:
+      "4 I|icmp U|udp T|tcp F|dont-fragment d|debug e|extensions l r v f|first=1 p|port= t|tos= z|sendwait= N|sim-queries=",
+    notModelled: "6 i interface s source g gateway mtu", maxOperands: 2)
 
   init(_ arguments: ArraySlice<String>, flavor: NetTool.ToolImplementation) throws(ToolUsageError) {
     let options = try Self.syntax.parse(arguments, of: "traceroute") { error in

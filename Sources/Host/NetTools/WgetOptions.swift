@@ -15,7 +15,11 @@ struct WgetOptions {
   let isQuiet: Bool
   /// Whether GNU `wget` prints only one line for each file (`-nv`).
   let isBrief: Bool
-  let resumes: Bool
+  /// Whether an existing file is replaced. With `-N` and `-c`, the real one also ends up with the server's content.
+  let replacesFiles: Bool
+  let keepsFiles: Bool
+  /// The header lines for a login and a referrer.
+  private let extraHeaders: [String]
   let retriesRefused: Bool
   let maxRetryDelaySeconds: Int
   let maxRedirects: Int
@@ -30,11 +34,15 @@ struct WgetOptions {
     self.flavor = flavor
     let options = try WgetOptions.parseArguments(arguments, flavor: flavor)
     urls = options.operands
-    output = options["O"]
+    output = options["O"] ?? (options.hasOption("delete-after") ? "/dev/null" : nil)
     folder = options["P"]
     hasExplicitTimeout = options.hasOption("T")
     isQuiet = options.hasOption("q") || options.hasOption("o")
-    resumes = options.hasOption("c")
+    replacesFiles = options.hasOption("c") || options.hasOption("N")
+    keepsFiles = options.hasOption("no-clobber") || options.allValues(of: "n").contains("c")
+    let login = options["user"].map { Base64.encode(Array("\($0):\(options["password"] ?? "")".utf8)) }
+    extraHeaders = [options["referer"].map { "Referer: \($0)" }, login.map { "Authorization: Basic \($0)" }].compactMap
+    { $0 }
     retriesRefused = options.hasOption("retry-connrefused")
     maxRetryDelaySeconds = options.number("waitretry") ?? 10
     maxRedirects = options.number("max-redirect") ?? 20
@@ -79,7 +87,9 @@ struct WgetOptions {
     if let path = options["o"], path != "/dev/null" {
       throw ToolUsageError(tool: "wget", notModelled: "a log file", remedy: "use 2>FILE")
     }
-    if flavor == .debian, let letters = options.allValues(of: "n").first(where: { $0 != "v" }) {
+    if flavor == .debian,
+      let letters = options.allValues(of: "n").first(where: { !["v", "c", "d", "H", "p"].contains($0) })
+    {
       throw ToolUsageError(tool: "wget", notModelled: "the option -n\(letters)")
     }
     for text in options.operands where flavor == .debian {
@@ -97,11 +107,31 @@ struct WgetOptions {
     """
   /// The real busybox also accepts `-t`, `-n` and `--no-verbose` without an effect.
   private static let busyboxSyntax: ToolSyntax = ToolSyntax(
-    commonOptions + " T|timeout= Y|proxy=", notModelled: "post-file")
+    commonOptions + " T|timeout= Y|proxy=", ignored: "passive-ftp no-cache no-clobber no-host-directories no-parent",
+    notModelled: "post-file")
+  /// The ignored options concern TLS, FTP, recursive downloads, tuning, or the display of progress.
   private static let gnuSyntax: ToolSyntax = ToolSyntax(
-    commonOptions + " T|timeout|read-timeout|connect-timeout= 4 v no-proxy retry-connrefused waitretry# max-redirect#",
-    notModelled:
-      "6 A B D E H I K L N Q R X a b d e i k l m p r w x dns-timeout method post-file progress show-progress wait")
+    """
+    \(commonOptions) T|timeout|read-timeout|connect-timeout= retry-connrefused waitretry# max-redirect# N|timestamping
+    no-clobber user|http-user= password|http-password= referer= delete-after
+    """,
+    ignored: """
+      4|inet4-only v|verbose d|debug no-proxy progress= show-progress report-speed= no-config no-netrc dns-timeout=
+      w|wait= random-wait Q|quota= limit-rate= no-dns-cache prefer-family= restrict-file-names= ignore-case no-iri
+      local-encoding= remote-encoding= unlink xattr no-directories no-host-directories cut-dirs= no-cache no-cookies
+      ignore-length compression= no-http-keep-alive keep-session-cookies content-disposition trust-server-names
+      auth-no-challenge no-if-modified-since no-use-server-timestamps secure-protocol= https-only certificate=
+      certificate-type= private-key= private-key-type= ca-certificate= ca-directory= crl-file= pinnedpubkey= ciphers=
+      no-hsts hsts-file= ftp-user= ftp-password= no-remove-listing no-glob passive-ftp no-passive-ftp retr-symlinks
+      preserve-permissions proxy-user= proxy-password= l|level= k|convert-links K|backup-converted E|adjust-extension
+      A|accept= R|reject= D|domains= H|span-hosts L|relative I|include-directories= X|exclude-directories= no-parent
+      B|base= F|force-html e|execute=robots=off,use_proxy=no,use_proxy=off,check_certificate=off method=GET
+      """,
+    notModelled: """
+      6 inet6-only a append-output b background i input-file m mirror p page-requisites r recursive x force-directories
+      post-file body-data body-file bind-address config content-on-error load-cookies save-cookies save-headers
+      retry-on-http-error start-pos
+      """)
 
   // MARK: The request
 
@@ -112,6 +142,7 @@ struct WgetOptions {
       flavor == .busybox
       ? ["Connection: close"] : ["Accept: */*", "Accept-Encoding: identity", "Connection: Keep-Alive"]
     if let user = url.credentials { lines.append("Authorization: Basic \(Base64.encode(Array(user.utf8)))") }
+    lines += extraHeaders
     let form = ["Content-Type: application/x-www-form-urlencoded", "Content-Length: \(post?.utf8.count ?? 0)"]
     if post != nil, flavor == .debian { lines += form }
     func headerIndex(of header: String) -> Int? {

@@ -18,7 +18,8 @@ extension SimulatedServerDefinition {
       configured =
         setting.map(String.init) ?? context.optionValue(forAnyOf: ["p", "port"])
         ?? context.environmentVariable("PGPORT")
-    case (.opaque, 3_306): configured = context.optionValue(forAnyOf: ["port", "P"])
+    case (.opaque, 3_306):
+      configured = context.optionValue(forAnyOf: ["port", "P"]) ?? context.environmentVariable("MYSQL_TCP_PORT")
     case (.opaque, 27_017): configured = context.optionValue(forAnyOf: ["port"])
     case (.opaque, 11_211): configured = context.optionValue(forAnyOf: ["p", "port"])
     case (.opaque, 5_672): configured = context.environmentVariable("RABBITMQ_NODE_PORT")

@@ -9,7 +9,7 @@ enum DistributionTools {
   static let busybox = everywhere.union(inEveryBusybox).union(restOfBusyboxImage)
   static let alpine = everywhere.union(inEveryBusybox).union(restOfAlpine)
   static let debian = everywhere.union(restOfDebian)
-  static let bashBuiltins = names("compgen declare dirs disown mapfile popd pushd readarray shopt typeset")
+  static let bashBuiltins = names("compgen declare dirs disown mapfile popd pushd readarray typeset")
 
   private static let everywhere = names(
     """

@@ -21,14 +21,24 @@ package struct PackageCommand {
     q|quiet v|verbose s|simulate no-cache U|update-cache|update u|upgrade l|latest a|available t|virtual= X|repository=
     f|force force-overwrite force-refresh allow-untrusted no-check-certificate no-progress no-interactive no-scripts
     no-network purge r|rdepends
-    """, notModelled: "p root initdb arch i interactive")
+    """,
+    ignored: """
+      progress progress-fd= cache-dir= cache-max-age= keys-dir= repositories-file= timeout= wait= no-logfile initdb
+      force-broken-world force-missing-repositories force-non-repository force-old-apk clean-protected no-commit-hooks
+      no-chown no-self-upgrade prune ignore p|root=/
+      """, notModelled: "arch i interactive")
 
   private static let aptSyntax: ToolSyntax = ToolSyntax(
     """
     y|yes|assume-yes q|quiet s|simulate|dry-run|just-print|no-act only-upgrade no-upgrade reinstall allow-downgrades
     allow-change-held-packages allow-unauthenticated allow-releaseinfo-change force-yes no-install-recommends
     no-install-suggests f|fix-broken m|fix-missing purge auto-remove with-new-pkgs o|option=
-    """, notModelled: "d download-only t target-release assume-no ignore-hold")
+    """,
+    ignored: """
+      t|target-release|default-release= V|verbose-versions u|show-upgraded show-progress install-recommends
+      install-suggests autoremove no-remove ignore-missing allow-remove-essential allow-insecure-repositories
+      list-cleanup no-list-cleanup error-on=
+      """, notModelled: "d download-only assume-no ignore-hold print-uris")
 
   /// Parses the arguments that follow the tool's name.
   package init(_ tool: Tool, arguments: some Sequence<String>) throws(ToolArgumentError) {
@@ -45,10 +55,12 @@ package struct PackageCommand {
       for name in names where !options.hasOption("only-upgrade") { try addPackage(name) }
     case (.apk, "del"), (.apt, "remove"), (.apt, "purge"), (.apt, "autoremove"):
       if !names.isEmpty { warnings.append("removing packages is not modelled; they stay") }
-    case (_, "update"), (.apt, "clean"), (.apt, "autoclean"):
+    case (_, "update"), (.apt, "clean"), (.apt, "autoclean"), (.apt, "dist-clean"), (.apt, "distclean"),
+      (.apt, "check"):
       if let name = names.first { throw .extraOperand(name) }
     case (_, "upgrade"), (.apt, "dist-upgrade"), (.apt, "full-upgrade"): break  // Every package is the newest.
-    case (.apk, "cache") where names == ["clean"]: break
+    case (.apk, "cache") where [["clean"], ["purge"], ["sync"]].contains(names): break
+    case (.apk, "fix"): break  // No package is broken.
     default:
       throw .notModelled("a command other than \(tool == .apk ? "add" : "install"), update and upgrade")
     }
@@ -58,8 +70,10 @@ package struct PackageCommand {
   package static func unmodelledAptSetting(in options: ParsedToolArguments) -> String? {
     // A lab has no conflicting configuration files, locks, downloads or dependencies between packages.
     let withoutEffect: [String] = [
-      "dpkg::options::=--force-conf", "dpkg::lock::", "dpkg::use-pty", "acquire::", "apt::install-",
-      "apt::autoremove::",
+      "dpkg::lock::", "dpkg::use-pty", "acquire::", "apt::install-",
+      "apt::autoremove::", "apt::get::assume-yes", "apt::get::allowunauthenticated", "apt::get::show-", "apt::color",
+      "apt::keep-", "apt::sandbox::", "apt::update::error-mode", "debug::", "dir::cache", "dpkg::options::=--force-",
+      "dpkg::progress",
     ]
     return options.allValues(of: "o").first { !withoutEffect.contains(where: $0.lowercased().hasPrefix) }
   }

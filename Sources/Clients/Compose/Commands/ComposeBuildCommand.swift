@@ -10,7 +10,7 @@ enum ComposeBuildCommand {
     use: "build [OPTIONS] [SERVICE...]", short: "Build or rebuild services",
     options: [
       CLIOption("build-arg", nil, .texts, "Set build-time variables for services"),
-      CLIOption("builder", nil, "Set builder to use").markingUnimplemented(),
+      CLIOption("builder", nil, "Set builder to use"),
       CLIOption("check", nil, .bool, "Check build configuration"),
       CLIOption("memory", "m", .bytes, "Set memory limit for the build container. Not supported by BuildKit."),
       CLIOption("no-cache", nil, .bool, "Do not use cache when building the image"),

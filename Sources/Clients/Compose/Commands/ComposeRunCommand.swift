@@ -28,7 +28,7 @@ enum ComposeRunCommand {
       CLIOption("publish", "p", .texts, "Publish a container's port(s) to the host"),
       CLIOption("pull", nil, default: "policy", "Pull image before running (\"always\"|\"missing\"|\"never\")"),
       CLIOption("quiet", "q", .bool, "Don't print anything to STDOUT"),
-      CLIOption("quiet-build", nil, .bool, "Suppress progress output from the build process").markingUnimplemented(),
+      CLIOption("quiet-build", nil, .bool, "Suppress progress output from the build process"),
       CLIOption("quiet-pull", nil, .bool, "Pull without printing progress information"),
       CLIOption("remove-orphans", nil, .bool, "Remove containers for services not defined in the Compose file"),
       CLIOption("rm", nil, .bool, "Automatically remove the container when it exits"),

@@ -30,13 +30,13 @@ enum ComposeUpCommand {
         "menu", nil, .bool,
         "Enable interactive shortcuts when running attached. Incompatible with --detach. Can also be enable/disable by"
           + " setting COMPOSE_MENU environment var."
-      ).markingUnimplemented(),
+      ),
       CLIOption("no-attach", nil, .texts, "Do not attach (stream logs) to the specified services"),
       CLIOption("no-color", nil, .bool, "Produce monochrome output"),
       CLIOption("no-deps", nil, .bool, "Don't start linked services"),
       CLIOption("no-log-prefix", nil, .bool, "Don't print prefix in logs"),
       CLIOption("no-start", nil, .bool, "Don't start the services after creating them"),
-      CLIOption("quiet-build", nil, .bool, "Suppress the build output").markingUnimplemented(),
+      CLIOption("quiet-build", nil, .bool, "Suppress the build output"),
       CLIOption(
         "renew-anon-volumes", "V", .bool,
         "Recreate anonymous volumes instead of retrieving data from the previous containers"),

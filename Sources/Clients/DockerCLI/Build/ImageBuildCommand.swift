@@ -72,7 +72,7 @@ enum ImageBuildFlags {
     CLIOption("file", "f", "Name of the Dockerfile (Default is \"PATH/Dockerfile\")"),
     CLIOption("force-rm", nil, .bool, "Always remove intermediate containers"),
     CLIOption("iidfile", nil, "Write the image ID to the file"),
-    CLIOption("isolation", nil, "Container isolation technology").markingUnimplemented(),
+    CLIOption("isolation", nil, "Container isolation technology"),
     CLIOption("label", nil, .list, "Set metadata for an image"),
     CLIOption("memory", "m", .bytes, "Memory limit"),
     CLIOption("memory-swap", nil, .swapBytes, "Swap limit equal to memory plus swap: -1 to enable unlimited swap"),
@@ -82,13 +82,12 @@ enum ImageBuildFlags {
     CLIOption("pull", nil, .bool, "Always attempt to pull a newer version of the image"),
     CLIOption("quiet", "q", .bool, "Suppress the build output and print image ID on success"),
     CLIOption("rm", nil, .bool, default: "true", "Remove intermediate containers after a successful build"),
-    CLIOption("security-opt", nil, .strings, "Security options").markingUnimplemented(),
+    CLIOption("security-opt", nil, .strings, "Security options"),
     CLIOption("shm-size", nil, .bytes, "Size of \"/dev/shm\""),
-    CLIOption("squash", nil, .bool, hidden: true, "Squash newly built layers into a single new layer")
-      .markingUnimplemented(),
+    CLIOption("squash", nil, .bool, hidden: true, "Squash newly built layers into a single new layer"),
     CLIOption("tag", "t", .tag, "Name and optionally a tag in the \"name:tag\" format"),
     CLIOption("target", nil, "Set the target build stage to build."),
-    CLIOption("ulimit", nil, .ulimit, shows: "[]", "Ulimit options").markingUnimplemented(),
+    CLIOption("ulimit", nil, .ulimit, shows: "[]", "Ulimit options"),
   ]
 
   /// Converts the build flags into the query parameters of `POST /build`.

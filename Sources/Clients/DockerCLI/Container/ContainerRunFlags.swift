@@ -14,8 +14,7 @@ enum ContainerRunFlags {
     CLIOption(
       "blkio-weight", nil, .uint16, shows: "0",
       "Block IO (relative weight), between 10 and 1000, or 0 to disable"),
-    CLIOption("blkio-weight-device", nil, .list, shows: "[]", "Block IO weight (relative device weight)")
-      .markingUnimplemented(),
+    CLIOption("blkio-weight-device", nil, .list, shows: "[]", "Block IO weight (relative device weight)"),
     CLIOption("cap-add", nil, .list, "Add Linux capabilities"),
     CLIOption("cap-drop", nil, .list, "Drop Linux capabilities"),
     CLIOption("cgroup-parent", nil, "Optional parent cgroup for the container"),
@@ -29,8 +28,8 @@ enum ContainerRunFlags {
                  default-cgroupns-mode option on the daemon (default)
       """),
     CLIOption("cidfile", nil, "Write the container ID to the file"),
-    CLIOption("cpu-count", nil, .int, hidden: true, "CPU count (Windows only)").markingUnimplemented(),
-    CLIOption("cpu-percent", nil, .int, hidden: true, "CPU percent (Windows only)").markingUnimplemented(),
+    CLIOption("cpu-count", nil, .int, hidden: true, "CPU count (Windows only)"),
+    CLIOption("cpu-percent", nil, .int, hidden: true, "CPU percent (Windows only)"),
     CLIOption("cpu-period", nil, .int, "Limit CPU CFS (Completely Fair Scheduler) period"),
     CLIOption("cpu-quota", nil, .int, "Limit CPU CFS (Completely Fair Scheduler) quota"),
     CLIOption("cpu-rt-period", nil, .int, "Limit CPU real-time period in microseconds"),
@@ -41,14 +40,10 @@ enum ContainerRunFlags {
     CLIOption("cpuset-mems", nil, "MEMs in which to allow execution (0-3, 0,1)"),
     CLIOption("device", nil, .list, "Add a host device to the container"),
     CLIOption("device-cgroup-rule", nil, .list, "Add a rule to the cgroup allowed devices list"),
-    CLIOption("device-read-bps", nil, .list, shows: "[]", "Limit read rate (bytes per second) from a device")
-      .markingUnimplemented(),
-    CLIOption("device-read-iops", nil, .list, shows: "[]", "Limit read rate (IO per second) from a device")
-      .markingUnimplemented(),
-    CLIOption("device-write-bps", nil, .list, shows: "[]", "Limit write rate (bytes per second) to a device")
-      .markingUnimplemented(),
-    CLIOption("device-write-iops", nil, .list, shows: "[]", "Limit write rate (IO per second) to a device")
-      .markingUnimplemented(),
+    CLIOption("device-read-bps", nil, .list, shows: "[]", "Limit read rate (bytes per second) from a device"),
+    CLIOption("device-read-iops", nil, .list, shows: "[]", "Limit read rate (IO per second) from a device"),
+    CLIOption("device-write-bps", nil, .list, shows: "[]", "Limit write rate (bytes per second) to a device"),
+    CLIOption("device-write-iops", nil, .list, shows: "[]", "Limit write rate (IO per second) to a device"),
     CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image verification").markingUnimplemented(),
     CLIOption("dns", nil, .addresses, "Set custom DNS servers"),
     CLIOption("dns-option", nil, .list, "Set DNS options"),

@@ -47,7 +47,7 @@ public enum CurlCommandLine {
       host.write(Array("curl: try 'curl --help' or 'curl --manual' for more information\n".utf8), to: .error)
       return 2
     }
-    for name in ["verbose", "max-time"] where flags.isSet(name) {
+    for name in ["verbose", "max-time"] where flags.isSet(name) && !flags.boolValue("silent") {
       host.write(Array("Warning: --\(name) is not modelled for requests to an engine\n".utf8), to: .error)
     }
     do throws(TransferError) {

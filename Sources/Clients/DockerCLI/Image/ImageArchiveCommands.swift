@@ -13,6 +13,7 @@ enum ImageArchiveCommands {
       CLIOption("output", "o", "Write to a file, instead of STDOUT"), makePlatformOption(verbInHelpText: "Save"),
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
+      try call.checkPlatformFlag(ofImages: call.arguments)
       let output = try TarOutputDestination(call, errorPrefix: "failed to save image", verb: "save")
       var query = URLQueryParameters()
       query.append("names", values: call.arguments)
@@ -43,11 +44,12 @@ enum ImageArchiveCommands {
     CLIOption(
       "platform", nil,
       "\(verb) only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"
-    ).markingUnimplemented()
+    )
   }
 
   private static func runLoad(_ call: CommandInvocation) throws(CLIError) {
     let session = call.session
+    try call.checkPlatformFlagAgainstEngine()
     let path = call.flags.stringValue("input")
     if path.isEmpty, session.host.isTerminal(.input) {
       throw CLIError("requested load from stdin, but stdin is empty")

@@ -15,7 +15,7 @@ enum ImageHistoryCommand {
       CLIOption(
         "platform", nil,
         "Show history for the given platform. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"
-      ).markingUnimplemented(),
+      ),
     ], run: run)
 
   private static let listing = ListCommandFormatter(
@@ -26,6 +26,7 @@ enum ImageHistoryCommand {
     table: "{{.ID}}\t{{.CreatedSince}}\t{{.CreatedBy}}\t{{.Size}}\t{{.Comment}}")
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
+    try call.checkPlatformFlag(ofImages: call.arguments)
     let layers = try call.session.daemonClient().get("/images/\(pathEscaped(call.arguments[0]))/history").array ?? []
     let isTruncated = !call.flags.boolValue("no-trunc")
     let isHuman = call.flags.boolValue("human")

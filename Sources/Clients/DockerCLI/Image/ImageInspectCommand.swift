@@ -15,9 +15,10 @@ enum ImageInspectCommand {
         the command will error out if the platform does not match.
         'os[/arch[/variant]]': Explicit platform (eg. linux/amd64)
         """
-      ).markingUnimplemented(),
+      ),
     ],
     run: { (call: CommandInvocation) throws(CLIError) in
+      try call.checkPlatformFlag(ofImages: call.arguments)
       try InspectOutputPrinter.printObjects(
         call.arguments, format: call.flags.stringValue("format"), exitStatusIfBadFormat: 64, in: call.session
       ) { (name: String) throws(CLIError) in

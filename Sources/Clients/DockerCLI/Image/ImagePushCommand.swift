@@ -18,11 +18,12 @@ enum ImagePushCommand {
         Image index won't be pushed, meaning that other manifests, including attestations won't be preserved.
         'os[/arch[/variant]]': Explicit platform (eg. linux/amd64)
         """
-      ).markingUnimplemented(),
+      ),
       CLIOption("disable-content-trust", nil, .bool, default: "true", "Skip image signing").markingUnimplemented(),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
+    try call.checkPlatformFlag(ofImages: call.arguments)
     var reference = try ImageReference(argument: call.arguments[0])
     let takesAll = call.flags.boolValue("all-tags")
     let isQuiet = call.flags.boolValue("quiet")

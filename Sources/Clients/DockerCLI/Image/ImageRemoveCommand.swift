@@ -13,10 +13,11 @@ enum ImageRemoveCommand {
       CLIOption(
         "platform", nil, .strings,
         "Remove only the given platform variant. Formatted as \"os[/arch[/variant]]\" (e.g., \"linux/amd64\")"
-      ).markingUnimplemented(),
+      ),
     ], run: run)
 
   private static func run(_ call: CommandInvocation) throws(CLIError) {
+    try call.checkPlatformFlag(ofImages: call.arguments)
     let isForced = call.flags.boolValue("force")
     var query = URLQueryParameters()
     if isForced { query["force"] = "1" }

@@ -17,7 +17,7 @@ struct MachineHardware {
     for name in flags.given.keys {
       let value: Int = flags.intValue(name)
       if name.hasSuffix("-cpu-count") || name == "softlayer-cpu" {
-        if value == -1 { continue }  // As many as the host has.
+        if value < 1 { continue }  // As many as the host has.
         guard (1...1_024).contains(value) else { throw CLIError("--\(name): write a number from 1 to 1024") }
         engineFlags += ["--lab-cpus", String(value)]
       } else if name.hasSuffix("-memory") || name.hasSuffix("-memory-size"), !name.hasSuffix("-dynamic-memory") {

@@ -84,7 +84,9 @@ extension World {
   private mutating func runShutdownCommand(_ command: NodeAdminCommand) throws(NodeAdminCommandError) {
     let isShutdown: Bool = command.name == "shutdown"
     let options = try command.parse(
-      ToolSyntax(isShutdown ? "reboot|r poweroff|P|h halt|H" : "reboot poweroff|p halt", maxOperands: 1))
+      ToolSyntax(
+        isShutdown ? "reboot|r poweroff|P|h halt|H" : "reboot poweroff|p halt", ignored: "f|force no-wall",
+        maxOperands: 1))
     let time: String = options.operands.first ?? (isShutdown ? "+1" : "now")
     if !["now", "0", "+0"].contains(time) {
       throw command.unsupportedError("this form", use: "use `reboot` or `shutdown -h now`")

@@ -25,16 +25,18 @@ extension World {
   {
     let options = command.arguments.filter { $0.first == "-" }
     let plain = command.arguments.filter { $0.first != "-" }
-    if let other = options.first(where: { !["--now", "--no-pager", "-l", "--full", "-q", "--quiet"].contains($0) }) {
+    let accepted: [String] = [
+      "--now", "-q", "--quiet", "--no-pager", "-l", "--full", "--no-ask-password", "--no-legend", "--no-wall",
+      "--plain",
+      "--system", "-a", "--all", "-f", "--force",
+    ]
+    if let other = options.first(where: { !accepted.contains($0) }) {
       throw command.unsupportedError("the option \(other)", use: "leave it out")
     }
     let arguments = command.name == "service" ? Array(plain.reversed()) : plain
     let verb = arguments.first ?? ""
     if command.name == "service", command.arguments.count != 2 {
       throw command.unsupportedError("this form", use: "name a unit and a verb, as in `service docker status`")
-    }
-    if options.contains("--now"), !["enable", "disable"].contains(verb) {
-      throw command.makeError("systemctl: --now can only be used with enable and disable.")
     }
     if ["reboot", "poweroff", "halt", "daemon-reload"].contains(verb), arguments.count > 1 {
       throw command.makeError("Too many arguments.")

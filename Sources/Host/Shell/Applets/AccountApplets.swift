@@ -4,9 +4,16 @@ import SimBase
 /// Applets that create users and groups. They accept the options of the busybox, Debian and shadow-utils versions,
 /// because Dockerfiles use all three.
 enum AccountApplets {
-  /// Returns the first unused ID, starting at 100 for system accounts and at 1000 for the others.
+  /// The options of Debian's `adduser` and `addgroup` that concern their messages and their checks of names.
+  static let ignoredOptions: String =
+    "q|quiet verbose debug allow-all-names allow-bad-names|allow-badname|force-badname"
+
+  /// Returns the first unused ID, starting by default at 100 for system accounts and at 1000 for the others.
   private static func firstUnusedID(in file: AccountFile, options: ParsedToolArguments) -> UInt32 {
     var number: UInt32 = options.hasOption("system") ? 100 : 1_000
+    let keys = (options.hasOption("system") ? ["SYS_UID_MIN", "SYS_GID_MIN"] : ["UID_MIN", "GID_MIN"])
+    let setting = options.allValues(of: "K").map(splitAssignment).last { keys.contains($0.name) }?.value
+    if let first = (options["first"] ?? setting).flatMap({ Int32($0) }), first >= 0 { number = UInt32(first) }
     while file.entryForID(Int(number)) != nil { number += 1 }
     return number
   }
@@ -42,7 +49,7 @@ enum AccountApplets {
     let known = groups.resolveAccountID(nameOrNumber: requested ?? name)
     if let requested, known == nil { return invocation.failWithError("unknown group \(requested)") }
     let group = known ?? (groups.entryForID(Int(number)) == nil ? number : firstUnusedID(in: groups, options: parsed))
-    let home = parsed["home"] ?? "/home/\(name)"
+    let home = parsed["home"] ?? "\(parsed["b"] ?? "/home")/\(name)"
     do throws(FileError) {
       let line = "\(name):x:\(number):\(group):\(parsed["comment"] ?? ""):\(home):\(parsed["shell"] ?? "/bin/sh")\n"
       try invocation.files.append("/etc/passwd", contents: Array(line.utf8), at: invocation.now)
@@ -54,13 +61,38 @@ enum AccountApplets {
       }
       if isShadows ? parsed["m"] != nil : parsed["H"] == nil {
         try invocation.files.makeDirectory(home, createsParents: true, at: invocation.now)
-        try invocation.files.setOwner(of: home, user: number, group: group)
+        let skeleton = invocation.absolutePath(of: parsed["k"] ?? "/etc/skel")
+        try fillHome(home, from: skeleton, user: number, group: group, invocation: &invocation)
       }
     } catch {
       return invocation.failWithError("/etc/passwd: \(error.message)")
     }
     let others = parsed["groups"] ?? ""
     return addUserToGroups(name, groupNames: others.split(separator: ",").map(String.init), invocation: &invocation)
+  }
+
+  /// Copies the files of a skeleton folder, if it exists, into a home folder, and gives all of it to the user.
+  private static func fillHome(
+    _ home: String, from skeleton: String, user: UInt32, group: UInt32, invocation: inout Applet.Invocation
+  ) throws(FileError) {
+    try invocation.files.setOwner(of: home, user: user, group: group)
+    if home.hasPrefix(skeleton) { return }
+    for name in (try? invocation.files.listDirectory(skeleton)) ?? [] {
+      let source = skeleton + "/" + name
+      let target = home + "/" + name
+      guard let entry = invocation.files.entryWithoutFollowingLink(source), !invocation.files.exists(target) else {
+        continue
+      }
+      switch entry.content {
+      case .directory:
+        try invocation.files.makeDirectory(target, mode: entry.mode, at: invocation.now)
+        try fillHome(target, from: source, user: user, group: group, invocation: &invocation)
+      case .file(let bytes):
+        try invocation.files.write(target, contents: bytes, mode: entry.mode, at: invocation.now)
+        try invocation.files.setOwner(of: target, user: user, group: group)
+      case .link(let destination): try invocation.files.createSymlink(target, to: destination, at: invocation.now)
+      }
+    }
   }
 
   private static func addUserToGroups(

@@ -130,7 +130,7 @@ enum Applet: String, CaseIterable, Sendable {
     case .tac: .filter(TacApplet(), invocation.operands)
     case .tail: TailFilter.start(&invocation)
     case .tee: TeeFilter.start(&invocation)
-    case .touch: FileApplets.runTouch(&invocation)
+    case .touch: TouchApplet.start(&invocation)
     case .tr: TrApplet.start(&invocation)
     case .tty where invocation.options.hasOption("s"): .done(invocation.terminals.contains(0) ? 0 : 1)
     case .tty:

@@ -18,6 +18,7 @@ struct DDApplet: StreamFilter {
   /// The number of bytes still to copy.
   private var bytesLeft = Int.max
   private var total = 0
+  private var fillsLastBlock: Bool = false
   private var report = StatusOutputLevel.all
 
   private enum StatusOutputLevel { case all, records, none }
@@ -52,13 +53,15 @@ struct DDApplet: StreamFilter {
         seeks = size ?? 0
       case "conv", "iflag", "oflag":
         let flags = value.split(separator: ",")
-        // Apart from `notrunc`, these concern caches, short reads and read errors, which a lab does not have.
+        // Apart from `notrunc` and `conv=sync`, these concern caches, devices, short reads and read errors, which a lab does not have.
         let supported: [Substring] = [
-          "notrunc", "noerror", "fsync", "fdatasync", "direct", "dsync", "fullblock", "nocache",
+          "notrunc", "noerror", "fsync", "fdatasync", "direct", "dsync", "fullblock", "nocache", "sync", "sparse",
+          "nonblock", "noatime", "noctty", "nofollow", "binary", "text",
         ]
-        if let flag = flags.first(where: { !supported.contains($0) && !($0 == "sync" && name != "conv") }) {
+        if let flag = flags.first(where: { !supported.contains($0) }) {
           return invocation.failWithError("\(name)=\(flag) is not modelled; leave it out")
         }
+        if name == "conv", flags.contains("sync") { filter.fillsLastBlock = true }
         if flags.contains("notrunc") { truncates = false }
       case "status":
         switch value {
@@ -117,6 +120,13 @@ struct DDApplet: StreamFilter {
   }
 
   mutating func finishAndReturnExitStatus(into output: inout AppletOutput) -> Int? {
+    if fillsLastBlock, total % blockSize != 0 {
+      // A block may be huge, so it is filled piece by piece.
+      let count = min(blockSize - total % blockSize, 65_536)
+      output.out += [UInt8](repeating: 0, count: count)
+      total += count
+      if total % blockSize != 0 { return nil }
+    }
     if report == .none { return 0 }
     let records = "\(total / blockSize)+\(total % blockSize == 0 ? 0 : 1) records"
     output.writeError("\(records) in\n\(records) out")

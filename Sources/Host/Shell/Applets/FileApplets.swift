@@ -26,10 +26,18 @@ enum FileApplets {
     let isRecursive = invocation.options.hasOption("r")
     let isForced = invocation.options.hasOption("f")
     if invocation.operands.isEmpty { return isForced ? .done(0) : invocation.failWithError("missing operand") }
+    let prompting = invocation.options.parsedOptions.last { ["f", "i", "I"].contains($0.name) }?.name
+    let asks = prompting == "i" || prompting == "I" && (isRecursive || invocation.operands.count > 3)
+    if asks, invocation.operands.contains(where: { invocation.files.exists(invocation.absolutePath(of: $0)) }) {
+      return invocation.failWithError("asking before removing is not modelled; use -f")
+    }
+    let takesDirectories = isRecursive || invocation.options.hasOption("d")
     return forEachOperand(invocation.operands, invocation: &invocation) { invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       if isForced && invocation.files.entryWithoutFollowingLink(path) == nil { return }
-      if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == true && !isRecursive { throw .isDirectory }
+      if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == true && !takesDirectories {
+        throw .isDirectory
+      }
       try invocation.files.remove(path, recursive: isRecursive)
       if invocation.options.hasOption("v") { invocation.sink.print("removed '\(word)'") }
     } errorMessage: {
@@ -47,26 +55,21 @@ enum FileApplets {
       invocation, word throws(FileError) in
       let path = invocation.absolutePath(of: word)
       if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == false { throw .notDirectory }
+      let hasEntries = (try? invocation.files.listDirectory(path))?.isEmpty == false
+      if hasEntries, invocation.options.hasOption("ignore-fail-on-non-empty") { return }
       try invocation.files.remove(path)
     } errorMessage: {
       "'\($0)'"
     }
   }
 
-  static func runTouch(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    let creates = !invocation.options.hasOption("c")
-    // Files have no access time, so `-a` alone only creates them.
-    let updates = !invocation.options.hasOption("a") || invocation.options.hasOption("m")
-    return forEachOperand(invocation.operands, invocation: &invocation) { invocation, word throws(FileError) in
-      let path = invocation.absolutePath(of: word)
-      if invocation.files.exists(path) ? updates : creates { try invocation.files.touch(path, at: invocation.now) }
-    } errorMessage: {
-      $0
-    }
-  }
-
   static func runChmod(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
+    // A mode such as `-x` looks like an option.
+    let isOption = { (word: String) in word.hasPrefix("-") && FileEntry.applyChmodMode(word, to: 0) == nil }
+    do { invocation.options = try chmodSyntax.parse(invocation.arguments.filter(isOption)) } catch {
+      return invocation.failWithError(chmodSyntax.explain(error))
+    }
+    var arguments = invocation.arguments.filter { !isOption($0) }
     guard arguments.count > 1 else { return invocation.failWithError("missing operand") }
     let mode = arguments.removeFirst()
     if permissionBitsAfterChmod(currentBits: 0, modeText: mode) == nil {
@@ -86,7 +89,7 @@ enum FileApplets {
   }
 
   static func runChown(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var arguments = invocation.arguments.filter { !recursionFlags.contains($0) }
+    var arguments = invocation.operands
     guard arguments.count > 1 else { return invocation.failWithError("missing operand") }
     let names = arguments.removeFirst().split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false).map(
       String.init)
@@ -110,13 +113,17 @@ enum FileApplets {
     }
   }
 
-  private static let recursionFlags = ["-R", "-Rf", "-fR", "-hR", "-Rh", "--recursive"]
+  /// The options of `chmod` and `chown` that concern their messages, the root folder and symbolic links.
+  static let ignoredPermissionOptions: String =
+    "f|silent|quiet v|verbose c|changes h|no-dereference dereference H L P preserve-root no-preserve-root"
+
+  private static let chmodSyntax: ToolSyntax = ToolSyntax("R|recursive", ignored: ignoredPermissionOptions)
 
   /// Returns the paths and, if the command has a recursive flag, all their descendants except symbolic links.
   private static func pathsWithDescendantsIfRecursive(_ paths: [String], invocation: Applet.Invocation)
     -> [String]
   {
-    guard invocation.arguments.contains(where: { recursionFlags.contains($0) }) else { return paths }
+    guard invocation.options.hasOption("R") else { return paths }
     return paths.flatMap { word in
       let inside = ((try? invocation.files.listDirectory(invocation.absolutePath(of: word))) ?? []).map {
         "\(word)/\($0)"
@@ -165,8 +172,9 @@ enum FileApplets {
     let options = invocation.options
     let isDirectory = options.hasOption("d")
     var template = options.operands.first ?? "tmp.XXXXXX"
-    if options.operands.isEmpty || options.hasOption("t") || options.hasOption("p") {
-      template = (options["p"] ?? invocation.variables["TMPDIR"] ?? "/tmp") + "/" + template
+    if options.operands.isEmpty || options.hasOption("t") || options.hasOption("p") || options.hasOption("tmpdir") {
+      let folder = options["p"] ?? options["tmpdir"].flatMap { $0.isEmpty ? nil : $0 }
+      template = (folder ?? invocation.variables["TMPDIR"] ?? "/tmp") + "/" + template
     }
     var stem = template
     while stem.hasSuffix("X") { stem.removeLast() }
@@ -175,7 +183,7 @@ enum FileApplets {
     for number in 1...9_999 {
       let digits = String(number)
       let path = invocation.absolutePath(
-        of: stem + String(repeating: "0", count: max(0, width - digits.count)) + digits)
+        of: stem + String(repeating: "0", count: max(0, width - digits.count)) + digits + (options["suffix"] ?? ""))
       if invocation.files.exists(path) { continue }
       if options.hasOption("u") { return InfoPrintingApplets.printTextAndExit(path, invocation: &invocation) }
       do throws(FileError) {
@@ -230,9 +238,9 @@ enum FileApplets {
 
   // MARK: Shared helpers
 
-  private typealias OperandAction = (inout Applet.Invocation, String) throws(FileError) -> Void
+  typealias OperandAction = (inout Applet.Invocation, String) throws(FileError) -> Void
 
-  private static func forEachOperand(
+  static func forEachOperand(
     _ operands: [String], invocation: inout Applet.Invocation, perform action: OperandAction,
     errorMessage: (String) -> String
   ) -> Applet.StartResult {

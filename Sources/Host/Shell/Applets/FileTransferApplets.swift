@@ -5,6 +5,14 @@ enum FileTransferApplets {
   static func runCp(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     forEachSourceAndTarget(invocation.operands, invocation: &invocation) {
       invocation, source, target throws(FileError) in
+      if invocation.options.hasOption("parents") {
+        try invocation.files.makeDirectory(
+          FileTree.parentDirectory(of: target), createsParents: true, at: invocation.now)
+      }
+      if invocation.options.hasOption("s") {
+        if invocation.options.hasOption("f") { try? invocation.files.remove(target) }
+        return try invocation.files.createSymlink(target, to: source, at: invocation.now)
+      }
       try copyEntry(invocation.absolutePath(of: source), to: target, invocation: &invocation)
     } errorMessage: { source, target, isReadable in
       isReadable ? "can't create '\(target)'" : "can't stat '\(source)'"
@@ -26,13 +34,35 @@ enum FileTransferApplets {
     let operands = options.operands + (options.operands.count == 1 && !options.hasOption("t") ? ["."] : [])
     return forEachSourceAndTarget(operands, invocation: &invocation) { invocation, source, target throws(FileError) in
       if options.hasOption("f") { try? invocation.files.remove(target) }
-      if isSymbolic { return try invocation.files.createSymlink(target, to: source, at: invocation.now) }
+      if isSymbolic {
+        let isRelative = options.hasOption("r")
+        let text = isRelative ? relativePath(to: invocation.absolutePath(of: source), fromFile: target) : source
+        return try invocation.files.createSymlink(target, to: text, at: invocation.now)
+      }
       if invocation.files.exists(target) { throw .exists }
       let contents = try invocation.files.read(invocation.absolutePath(of: source))
       try invocation.files.write(target, contents: contents, at: invocation.now)
     } errorMessage: { source, target, isReadable in
       isSymbolic || isReadable ? target : source
     }
+  }
+
+  /// Returns the way to an absolute path from the folder that holds `file`.
+  private static func relativePath(to path: String, fromFile file: String) -> String {
+    let folder = file.split(separator: "/").dropLast()
+    let parts = path.split(separator: "/")
+    let shared = zip(folder, parts).prefix { $0 == $1 }.count
+    let steps = Array(repeating: "..", count: folder.count - shared) + parts.dropFirst(shared).map(String.init)
+    return steps.isEmpty ? "." : steps.joined(separator: "/")
+  }
+
+  /// Returns whether `cp` is asked to keep an attribute, such as `timestamps`.
+  private static func preserves(_ attribute: String, _ options: ParsedToolArguments) -> Bool {
+    let last = options.parsedOptions.last { name, value in
+      let isListed = value.isEmpty || value.split(separator: ",").contains { $0 == attribute || $0 == "all" }
+      return ["a", "p", "preserve", "no-preserve"].contains(name) && isListed
+    }
+    return last != nil && last?.name != "no-preserve"
   }
 
   private static func copyEntry(_ source: String, to target: String, invocation: inout Applet.Invocation)
@@ -50,7 +80,12 @@ enum FileTransferApplets {
       return try invocation.files.createSymlink(target, to: destination, at: invocation.now)
     case .file:
       let contents = try invocation.files.read(source)
-      try invocation.files.write(target, contents: contents, mode: entry.mode, at: invocation.now)
+      if options.hasOption("remove-destination"), source != target, !invocation.files.isDirectory(target) {
+        try? invocation.files.remove(target)
+      }
+      let dropsMode = options.allValues(of: "no-preserve").contains { $0.includes("mode") || $0 == "all" }
+      let mode = dropsMode ? 0o666 & ~invocation.files.creationMask : entry.mode
+      try invocation.files.write(target, contents: contents, mode: mode, at: invocation.now)
     case .directory:
       if !isArchive && !options.hasOption("r") { throw .isDirectory }
       if target.hasPrefix(source + "/") { throw .invalid }
@@ -61,10 +96,12 @@ enum FileTransferApplets {
         try copyEntry(source + "/" + name, to: target + "/" + name, invocation: &invocation)
       }
     }
-    guard isArchive || options.hasOption("p") else { return }
-    try invocation.files.touch(target, at: entry.modified)
+    if preserves("timestamps", options) { try invocation.files.touch(target, at: entry.modified) }
     // The real cp also succeeds if it may not give a file away.
-    try? invocation.files.setOwner(of: target, user: entry.user, group: entry.group)
+    if preserves("mode", options) { try? invocation.files.setMode(of: target, to: entry.mode) }
+    if preserves("ownership", options) {
+      try? invocation.files.setOwner(of: target, user: entry.user, group: entry.group)
+    }
   }
 
   /// Returns whether `-n` or `-u` protects an existing file.
@@ -72,7 +109,9 @@ enum FileTransferApplets {
     guard let old = invocation.files.entry(target), !old.isDirectory, let new = invocation.files.entry(source) else {
       return false
     }
-    return invocation.options.hasOption("n") || invocation.options.hasOption("u") && old.modified >= new.modified
+    let options = invocation.options
+    if options.hasOption("n") || options["update"] == "none" { return true }
+    return (options.hasOption("u") || ["", "older"].contains(options["update"])) && old.modified >= new.modified
   }
 
   /// Runs `action` with each source as it was typed, and the absolute path of its target.
@@ -96,11 +135,21 @@ enum FileTransferApplets {
     var status = 0
     for word in sources {
       let source = invocation.absolutePath(of: word)
-      let name = word.split(separator: "/").last.map(String.init) ?? word
+      let parts = word.split(separator: "/")
+      let name = (options.hasOption("parents") ? parts[...] : parts.suffix(1)).joined(separator: "/")
       let path = goesInside ? FileTree.absolutePath(name, from: target) : target
       let shownTarget = goesInside ? path : last
       if keepsTarget(path, insteadOf: source, invocation: invocation) { continue }
+      let old = invocation.files.entryWithoutFollowingLink(path)
+      if old != nil, options.parsedOptions.last(where: { $0.name == "i" || $0.name == "f" })?.name == "i" {
+        return invocation.failWithError("asking before replacing '\(shownTarget)' is not modelled; use -f or -n")
+      }
       do throws(FileError) {
+        if old?.isDirectory == false, invocation.files.exists(source),
+          ["b", "backup", "S"].contains(where: options.hasOption)
+        {
+          try invocation.files.move(path, to: path + (options["S"] ?? "~"))
+        }
         try action(&invocation, word, path)
         let names = invocation.name == "ln" ? [shownTarget, word] : [word, shownTarget]
         if options.hasOption("v") { invocation.sink.print("'\(names[0])' -> '\(names[1])'") }

@@ -61,10 +61,12 @@ struct GrepFilter: LineFilter {
       case "C":
         filter.after = Int(value) ?? 0
         filter.before = filter.after
-      case "color" where !["", "auto", "never"].contains(value):
-        return invocation.failWithError("--color=\(value) is not modelled; use --color=auto", exitStatus: 2)
       default: break
       }
+    }
+    let printsLines = !filter.isQuiet && !filter.counts && !filter.listsNames
+    if printsLines, let color = invocation.options["color"], ["always", "yes", "force"].contains(color) {
+      return invocation.failWithError("--color=\(color) is not modelled; use --color=auto", exitStatus: 2)
     }
     var operands = invocation.operands
     if texts.isEmpty {

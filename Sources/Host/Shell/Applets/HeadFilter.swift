@@ -29,11 +29,12 @@ struct HeadFilter: StreamFilter {
         }
         filter.count = count
       case "q": isQuiet = true
+      case "v": break
       default: digits += option
       }
     }
     if let count = Int(digits) { filter.count = count }
-    filter.showsNames = !isQuiet && invocation.operands.count > 1
+    filter.showsNames = !isQuiet && invocation.operands.count > 1 || invocation.options.hasOption("v")
     filter.hasSeveral = invocation.operands.count > 1
     filter.left = filter.count
     return .filter(filter, invocation.operands)

@@ -79,7 +79,7 @@ enum InfoPrintingApplets {
     func accountName(forID id: Int, in file: AccountFile) -> String {
       file.entryForID(id)?.name ?? String(id)
     }
-    switch invocation.options.parsedOptions.map(\.name).filter({ $0 != "r" }).joined() {
+    switch invocation.options.parsedOptions.map(\.name).joined() {
     case "u": invocation.sink.print("\(user.userID)")
     case "g": invocation.sink.print("\(user.groupID)")
     case "G": invocation.sink.print(all.map { "\($0)" }.joined(separator: " "))
@@ -129,12 +129,18 @@ enum InfoPrintingApplets {
 /// The `basename`, `dirname`, `readlink` and `realpath` applets.
 enum PathApplets {
   static func runBasename(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    guard let path = invocation.operands.first else { return invocation.failWithError("missing operand") }
-    var name = path.split(separator: "/").last.map(String.init) ?? (path.hasPrefix("/") ? "/" : "")
-    if invocation.operands.count > 1, name != invocation.operands[1], name.hasSuffix(invocation.operands[1]) {
-      name.removeLast(invocation.operands[1].count)
+    var paths = invocation.operands
+    var suffix = invocation.options["s"]
+    if paths.isEmpty { return invocation.failWithError("missing operand") }
+    if suffix == nil, !invocation.options.hasOption("a"), paths.count > 1 {
+      if paths.count > 2 { return invocation.failWithError(ToolArgumentError.extraOperand(paths[2]).text) }
+      suffix = paths.removeLast()
     }
-    invocation.sink.print(name)
+    for path in paths {
+      var name = path.split(separator: "/").last.map(String.init) ?? (path.hasPrefix("/") ? "/" : "")
+      if let suffix, name != suffix, name.hasSuffix(suffix) { name.removeLast(suffix.count) }
+      invocation.sink.print(name)
+    }
     return .done(0)
   }
 
@@ -155,14 +161,16 @@ enum PathApplets {
     var status = 0
     for word in invocation.operands {
       let path = invocation.absolutePath(of: word)
-      if invocation.name == "readlink", !invocation.options.hasOption("f") {
+      if invocation.name == "readlink", !["f", "e", "m"].contains(where: invocation.options.hasOption) {
         guard case .link(let target)? = invocation.files.entryWithoutFollowingLink(path)?.content else {
           status = 1
           continue
         }
         invocation.sink.print(target)
       } else if let real = invocation.files.realPath(path) {
-        invocation.sink.print(real)
+        invocation.sink.print(invocation.options.hasOption("s") ? path : real)
+      } else if invocation.options.hasOption("m") {
+        invocation.sink.print(path)
       } else {
         invocation.sink.writeError("\(invocation.name): \(word): No such file or directory")
         status = 1

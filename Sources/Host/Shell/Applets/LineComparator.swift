@@ -16,6 +16,9 @@ struct LineComparator: Sendable {
     var isReversed = false
     var ignoresCase = false
     var skipsBlanks = false
+    /// Whether only letters, digits and blanks count (`-d`).
+    var isDictionaryOrder: Bool = false
+    var skipsUnprintable: Bool = false
     var isSet = false
 
     /// Applies an ordering option such as `n` or `r`. Returns false for any other letter.
@@ -27,6 +30,8 @@ struct LineComparator: Sendable {
       case "r": isReversed = true
       case "f": ignoresCase = true
       case "b": skipsBlanks = true
+      case "d": isDictionaryOrder = true
+      case "i": skipsUnprintable = true
       default: return false
       }
       isSet = true
@@ -90,7 +95,11 @@ struct LineComparator: Sendable {
     } else {
       let blanks = order.skipsBlanks
       func normalizeForComparison(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-        let cut = blanks ? text.drop { $0 == 32 || $0 == 9 } : text
+        var cut = blanks ? text.drop { $0 == 32 || $0 == 9 } : text
+        if order.skipsUnprintable { cut = cut.filter { (32...126).contains($0) } }
+        if order.isDictionaryOrder {
+          cut = cut.filter { $0 == 32 || $0 == 9 || isVariableNameByte($0) && $0 != UInt8(ascii: "_") }
+        }
         return order.ignoresCase ? cut.map { (97...122).contains($0) ? $0 - 32 : $0 }[...] : cut
       }
       result = compareBytes(normalizeForComparison(a), normalizeForComparison(b))

@@ -18,7 +18,7 @@ enum LsApplet {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var options = Options()
-    for (option, value) in invocation.options.parsedOptions {
+    for (option, _) in invocation.options.parsedOptions {
       switch option {
       case "l", "g", "o": options.isLong = true
       case "n":
@@ -35,8 +35,6 @@ enum LsApplet {
       case "d": options.listsDirectories = false
       case "p", "F": options.marks = true
       case "h": options.isHuman = true
-      case "color" where !["", "auto", "never"].contains(value):
-        return invocation.failWithError("--color=\(value) is not modelled; use --color=auto", exitStatus: 2)
       default: break
       }
     }
@@ -109,10 +107,16 @@ enum LsApplet {
   private static func printEntries(
     _ rows: [(name: String, path: String)], options: Options, invocation: inout Applet.Invocation
   ) {
-    var sorted = rows.compactMap { row in invocation.files.entryWithoutFollowingLink(row.path).map { (row.name, $0) } }
+    var sorted = rows.compactMap { row in
+      let followed = invocation.options.hasOption("L") ? invocation.files.entry(row.path) : nil
+      return (followed ?? invocation.files.entryWithoutFollowingLink(row.path)).map { (row.name, $0) }
+    }
     if options.byTime { sorted.sort { ($1.1.modified, $0.0) < ($0.1.modified, $1.0) } }
     if options.bySize { sorted.sort { ($1.1.size, $0.0) < ($0.1.size, $1.0) } }
     if options.isReversed { sorted.reverse() }
+    if invocation.options.hasOption("group-directories-first") {
+      sorted = sorted.filter { $0.1.isDirectory } + sorted.filter { !$0.1.isDirectory }
+    }
     let sizes = sorted.map { options.isHuman ? humanReadableSize($0.1.size) : String($0.1.size) }
     let width = max(9, sizes.map(\.count).max() ?? 0)
     for (index, (name, entry)) in sorted.enumerated() {
@@ -135,7 +139,9 @@ enum LsApplet {
       let links = entry.isDirectory ? 2 : 1
       var accounts: [(UInt32, AccountFile)] = []
       if !invocation.options.hasOption("g") { accounts.append((entry.user, .readPasswdFile(in: invocation.files))) }
-      if !invocation.options.hasOption("o") { accounts.append((entry.group, .readGroupFile(in: invocation.files))) }
+      if !invocation.options.hasOption("o"), !invocation.options.hasOption("G") {
+        accounts.append((entry.group, .readGroupFile(in: invocation.files)))
+      }
       let owners = accounts.map {
         number, file in
         (options.showsNumbers ? String(number) : file.displayName(forID: number)).padded(to: 8)

@@ -117,6 +117,9 @@ struct SedFilter: LineFilter {
       }
     }
     var operands = invocation.operands
+    if invocation.options.hasOption("s"), !isInPlace, operands.count > (scripts.isEmpty ? 2 : 1) {
+      return invocation.failWithError("-s is not modelled for several files; run sed for each")
+    }
     if scripts.isEmpty {
       if operands.isEmpty { return invocation.failWithError("no script given") }
       scripts.append(operands.removeFirst())

@@ -17,8 +17,10 @@ struct SeqApplet: StreamFilter {
     while let first = arguments.first, first.hasPrefix("-"), Int(first) == nil {
       arguments.removeFirst()
       if first == "--" { break }
-      if first == "-w" {
+      if first == "-w" || first == "--equal-width" {
         isPadded = true
+      } else if first.hasPrefix("--separator=") {
+        separator = String(first.dropFirst("--separator=".count))
       } else if first.hasPrefix("-s") {
         separator =
           if first.count > 2 { String(first.dropFirst(2)) } else if arguments.isEmpty { "" } else {

@@ -61,26 +61,28 @@ struct TacApplet: LineFilter {
 /// The `nl` applet, which numbers non-empty lines, or all lines with `-ba`.
 struct NlApplet: LineFilter {
   var pendingInput = ByteQueue()
-  private var countsAll = false
-  private var number = 0
+  private let countsAll: Bool
+  private let width: Int
+  private let separator: String
+  /// `ln`, `rn` or `rz`: aligned left, aligned right, or filled with zeros.
+  private let format: String
+  private let increment: Int
+  private var number: Int
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    var filter = NlApplet()
-    let style = invocation.options["b"] ?? "t"
-    guard style == "a" || style == "t" else {
-      return invocation.failWithError("-b \(style) is not modelled; use a or t")
-    }
-    filter.countsAll = style == "a"
+    let options = invocation.options
+    let filter = NlApplet(
+      countsAll: options["b"] == "a", width: min(options.number("w") ?? 6, 1_000), separator: options["s"] ?? "\t",
+      format: options["n"] ?? "rn", increment: options.number("i") ?? 1, number: options.number("v") ?? 1)
     return .filter(filter, invocation.operands)
   }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
-    if line.isEmpty && !countsAll {
-      output.print("       ")
-      return
-    }
-    number += 1
-    output.print(Array((rightAlignedNumber(number, width: 6) + "\t").utf8) + line)
+    if line.isEmpty && !countsAll { return output.print(String(repeating: " ", count: width + separator.count)) }
+    var label = format == "ln" ? String(number).padded(to: width) : rightAlignedNumber(number, width: width)
+    if format == "rz" { label = label.replacing(" ", with: "0") }
+    output.print(Array((label + separator).utf8) + line)
+    number &+= increment
   }
 }
 
@@ -88,6 +90,9 @@ struct NlApplet: LineFilter {
 struct CatFilter: LineFilter {
   var pendingInput = ByteQueue()
   private var isNumbered = false
+  private var numbersEmptyLines: Bool = true
+  private var squeezesEmptyLines: Bool = false
+  private var followsEmptyLine: Bool = false
   private var showsEnds: Bool = false
   private var showsTabs: Bool = false
   private var showsControls: Bool = false
@@ -95,7 +100,9 @@ struct CatFilter: LineFilter {
 
   static func start(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     var filter = CatFilter()
-    filter.isNumbered = invocation.options.hasOption("n")
+    filter.isNumbered = ["n", "b"].contains(where: invocation.options.hasOption)
+    filter.numbersEmptyLines = !invocation.options.hasOption("b")
+    filter.squeezesEmptyLines = invocation.options.hasOption("s")
     filter.showsEnds = ["A", "E", "e"].contains(where: invocation.options.hasOption)
     filter.showsTabs = ["A", "T", "t"].contains(where: invocation.options.hasOption)
     filter.showsControls = ["A", "v", "e", "t"].contains(where: invocation.options.hasOption)
@@ -117,7 +124,7 @@ struct CatFilter: LineFilter {
       bytes = input.flatMap(visibleForm)
       output.work += input.count * ShellCPUBudget.perParsedByte
     }
-    if !isNumbered {
+    if !isNumbered, !squeezesEmptyLines {
       output.out += bytes
       return
     }
@@ -126,8 +133,14 @@ struct CatFilter: LineFilter {
   }
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
-    number += 1
-    output.out += Array((rightAlignedNumber(number, width: 6) + "\t").utf8) + line
+    let isEmpty = line.count == (showsEnds && hasNewline ? 1 : 0)
+    if isEmpty, followsEmptyLine, squeezesEmptyLines { return }
+    followsEmptyLine = isEmpty
+    if isNumbered, numbersEmptyLines || !isEmpty {
+      number += 1
+      output.out += (rightAlignedNumber(number, width: 6) + "\t").utf8
+    }
+    output.out += line
     if hasNewline { output.out.append(newlineByte) }
   }
 }

@@ -24,8 +24,8 @@ enum SystemApplets {
         }
         for path in invocation.files.listFilesRecursively(at: "/proc/sys/" + key, relativeTo: "/") {
           let label = String(path.dropFirst("/proc/sys/".count)).replacing("/", with: ".")
-          invocation.sink.print(
-            (options.hasOption("n") ? "" : "\(label) = ") + (invocation.files.readText(path) ?? "").trimmed())
+          let line = (options.hasOption("n") ? "" : "\(label) = ") + (invocation.files.readText(path) ?? "").trimmed()
+          invocation.sink.print(options.hasOption("N") ? label : line)
         }
       } catch {
         if error == .notFound, options.hasOption("e") { continue }
@@ -52,7 +52,7 @@ enum SystemApplets {
 
   /// Runs the `sudo` applet. Switching users is not modelled, so the shell must already run as root.
   static func runSudo(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    if let user = invocation.options["u"], user != "root" {
+    if let user = invocation.options["u"], user != "root", user != "#0" {
       return invocation.failWithError("other users than root are not modelled")
     }
     if invocation.user.userID != 0 {
@@ -72,12 +72,13 @@ enum SystemApplets {
     let pause = invocation.options["n"] ?? "2"
     var title = #"printf 'Every %.1fs: %-47s %s\n\n' "$1" "$2" "$(date '+%Y-%m-%d %H:%M:%S')""#
     if invocation.options.hasOption("t") { title = ":" }
-    if invocation.options.hasOption("d") {
+    if invocation.options.hasOption("d") || invocation.options.hasOption("differences") {
       title += "; echo 'watch: -d is not modelled, so changes are not highlighted' >&2"
     }
     if Applet.parseSleepDuration(pause) == nil { return invocation.failWithError("invalid number '\(pause)'") }
     if invocation.operands.isEmpty { return invocation.failWithError("missing operand") }
     let script = #"while :; do printf '\033[H\033[J'; \#(title); sh -c "$2"; sleep "$1"; done"#
-    return .run(["sh", "-c", script, "watch", pause, invocation.operands.joined(separator: " ")], nil)
+    let words = invocation.options.hasOption("x") ? invocation.operands.map(shellQuoted) : invocation.operands
+    return .run(["sh", "-c", script, "watch", pause, words.joined(separator: " ")], nil)
   }
 }

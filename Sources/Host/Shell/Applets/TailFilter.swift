@@ -31,15 +31,17 @@ struct TailFilter: StreamFilter {
         }
         filter.fromStart = value.hasPrefix("+")
         filter.count = Int(clamping: count.magnitude)
-      case "f", "F":
+      case "f", "follow", "F":
         filter.follows = true
         if option == "F" { filter.retries = true }
-      case "q": break
+      case "retry": filter.retries = true
+      case "q", "v": break
       default: digits += option
       }
     }
     if let count = Int(digits) { filter.count = count }
-    filter.showsNames = invocation.operands.count > 1 && !invocation.options.hasOption("q")
+    filter.showsNames =
+      invocation.operands.count > 1 && !invocation.options.hasOption("q") || invocation.options.hasOption("v")
     return .filter(filter, invocation.operands)
   }
 

@@ -28,7 +28,7 @@ struct XargsFilter: StreamFilter {
     let options = invocation.options
     filter.most = max(1, options.number("n") ?? .max)
     filter.linesPerCommand = options.number("L").map { max(1, $0) }
-    filter.placeholder = options["I"]
+    filter.placeholder = options["I"] ?? options["i"].map { $0.isEmpty ? "{}" : $0 }
     filter.skipsEmpty = options.hasOption("r")
     filter.isNullSeparated = options.hasOption("0")
     filter.printsCommands = options.hasOption("t")

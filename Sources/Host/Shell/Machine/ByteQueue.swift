@@ -43,6 +43,11 @@ struct ByteQueue: Sendable {
     return line
   }
 
+  /// Returns whether this many bytes come before the next line feed.
+  func startsWithLine(ofAtLeast length: Int) -> Bool {
+    count >= length && bytes.firstLineFeed(in: start..<start + length) == nil
+  }
+
   /// Removes and returns up to `limit` bytes.
   mutating func take(atMost limit: Int) -> [UInt8] {
     if count <= limit { return takeAll() }

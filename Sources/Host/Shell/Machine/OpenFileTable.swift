@@ -152,10 +152,13 @@ struct OpenFileTable: Sendable {
   ///
   /// If `allowsPartialLine` is true, an incomplete line is returned too. Otherwise a line that is longer than the
   /// pipe's capacity would block the reader forever.
-  mutating func readLine(_ openFileID: Int, allowsPartialLine: Bool = false, files: FileTree, rng: inout SeededRNG)
+  mutating func readLine(
+    _ openFileID: Int, allowsPartialLine: Bool = false, maxByteCount: Int = .max, files: FileTree, rng: inout SeededRNG
+  )
     -> OpenFileReadResult
   {
     func takeNextLine(_ bytes: inout ByteQueue, hasEnded: Bool) -> OpenFileReadResult {
+      if bytes.startsWithLine(ofAtLeast: maxByteCount) { return .bytes(bytes.take(atMost: maxByteCount)) }
       if let line = bytes.takeLine() { return .bytes(line + [newlineByte]) }
       if !hasEnded && (bytes.isEmpty || !allowsPartialLine) { return .nothingYet }
       return bytes.isEmpty ? .end : .bytes(bytes.takeAll())
@@ -167,7 +170,8 @@ struct OpenFileTable: Sendable {
       return pipes.update(pipe) { takeNextLine(&$0.bytes, hasEnded: hasEnded) } ?? .end
     case .file(let path, let offset, let appends):
       guard let bytes = try? files.read(path), offset < bytes.count else { return .end }
-      let end = bytes.firstLineFeed(in: offset..<bytes.count).map { $0 + 1 } ?? bytes.count
+      let limit = offset + min(maxByteCount, bytes.count - offset)
+      let end = bytes.firstLineFeed(in: offset..<limit).map { $0 + 1 } ?? limit
       open[existing: openFileID].kind = .file(path: path, offset: end, appends: appends)
       return .bytes(Array(bytes[offset..<end]))
     default: return read(openFileID, files: files, rng: &rng)

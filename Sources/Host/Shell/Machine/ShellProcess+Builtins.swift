@@ -45,6 +45,7 @@ extension ShellProcess {
       context.work += task.positional.count
       if count < 0 || count > task.positional.count { status = 1 } else { task.positional.removeFirst(count) }
     case .set: status = runSetReturningExitStatus(arguments, task: &task, context: &context)
+    case .shopt: status = runShopt(options, task: &task, context: &context)
     case .export, .readonly:
       status = runExportOrReadonlyReturningStatus(builtin, arguments: arguments, task: &task, context: &context)
     case .local: declareLocal(options, task: &task)
@@ -58,7 +59,8 @@ extension ShellProcess {
     case .wait: return runWait(arguments, task: &task, context: &context)
     case .trap: status = runTrapReturningExitStatus(arguments, task: &task, context: &context)
     case .type, .which, .hash:
-      status = printCommandPathsReturningStatus(for: builtin, names: arguments, task: &task, context: &context)
+      let asker = options.hasOption("p") ? .which : builtin
+      status = printCommandPathsReturningStatus(for: asker, names: arguments, task: &task, context: &context)
     case .command, .builtin: return runCommandBuiltin(arguments, task: &task, context: &context)
     case .kill: return runKill(commandArguments, task: &task, context: &context)
     case .getopts: status = runGetoptsReturningExitStatus(arguments, task: &task, context: &context)
@@ -77,14 +79,14 @@ extension ShellProcess {
     case .jobs:
       for (index, job) in task.running.enumerated() {
         let title = tasks[job]?.title ?? ""
-        printLine(
-          "[\(index + 1)]\(job == task.lastBackground ? "+" : " ") Running                 \(title)", task: &task,
-          context: &context)
+        let mark = job == task.lastBackground ? "+" : " "
+        let processID = options.hasOption("l") ? " \(job)" : ""
+        printLine("[\(index + 1)]\(mark)\(processID) Running                 \(title)", task: &task, context: &context)
       }
     case .exec: return runExec(arguments, savedDescriptors: [], task: &task, context: &context)
     case .nohup, .time, .busybox:
       if arguments.isEmpty { break }
-      return dispatchCommand(arguments, task: &task, context: &context)
+      return dispatchCommand(arguments, task: &task, context: &context, skippingFunctions: builtin != .time)
     case .timeout: return runTimeout(options, task: &task, context: &context)
     case .sh, .ash, .bash: return runShell(commandArguments, task: &task, context: &context)
     }

@@ -8,15 +8,8 @@ extension ShellProcess {
   ) {
     let name = arguments[0]
     task.title = arguments.joined(separator: " ")
-    if !skippingFunctions, let text = task.aliases[name] {
-      // An alias such as `ls='ls -l'` is expanded only once.
-      let prefix = text.split(separator: " ").first == name[...] ? "command " : ""
-      let words = [prefix + text] + arguments.dropFirst().map(shellQuoted)
-      task.frames.append(context.parseScriptIntoFrame(words.joined(separator: " ")))
-      return
-    }
-    if !skippingFunctions, let body = task.functions[name] {
-      task.frames += [.call(positional: task.positional, locals: []), .begin(body)]
+    if !skippingFunctions, let function = task.functions[name] {
+      task.frames += [.call(positional: task.positional, locals: []), .begin(function.body)]
       task.positional = Array(arguments.dropFirst())
       return
     }
@@ -90,7 +83,7 @@ extension ShellProcess {
       var rest = parent
       rest.frames.removeLast()
       return isRunningLastCommand(rest)
-    case .collect(_, let child, _), .awaitTimeoutChild(let child, _, _): return child != task.processID
+    case .collect(_, let child, _), .awaitTimeoutChild(let child, _, _, _): return child != task.processID
     default: return true
     }
   }
@@ -104,22 +97,31 @@ extension ShellProcess {
     var takesScript = false
     var readsInput = false
     var onlyChecksSyntax = false
-    var options = ShellTask.Options()
-    options.expandsBraces = arguments[0].split(separator: "/").last == "bash"
+    var options = ShellOptions()
+    let isBash = arguments[0].split(separator: "/").last == "bash"
+    options.expandsBraces = isBash
+    options.expandsAliases = !isBash
     while let word = rest.first, word.hasPrefix("-") || word.hasPrefix("+"), word.count > 1 {
       rest.removeFirst()
       if word == "--" { break }
-      if ["--login", "--noprofile", "--norc", "--posix"].contains(word) { continue }
+      if ["--login", "--noediting", "--noprofile", "--norc", "--posix", "--verbose"].contains(word) { continue }
+      if ["--init-file", "--rcfile"].contains(word), rest.count > 1 {
+        // Only an interactive shell reads this file, and one with further arguments runs a script.
+        rest.removeFirst()
+        continue
+      }
       for letter in word.dropFirst() {
         var isKnown = true
         switch letter {
         case "c": takesScript = true
         case "s": readsInput = true
         case "n": onlyChecksSyntax = true
+        case "i": options.expandsAliases = true
+        case "O": isKnown = options.trySetShoptOption(named: rest.popFirst() ?? "", enabled: word.hasPrefix("-"))
         case "o": isKnown = options.trySetOption(named: rest.popFirst() ?? "", enabled: word.hasPrefix("-"))
         default: isKnown = options.trySetOption(letter: letter, enabled: word.hasPrefix("-"))
         }
-        if !isKnown { return refuseArguments(ShellTask.Options.refusal(of: word), task: &task, context: &context) }
+        if !isKnown { return refuseArguments(ShellOptions.refusal(of: word), task: &task, context: &context) }
       }
     }
     var name = arguments[0]
@@ -146,21 +148,23 @@ extension ShellProcess {
       }
       return refuseArguments("syntax error: \(error.message)", task: &task, context: &context)
     }
+    if script == nil, configuration.hasTerminal || configuration.isTerminal { options.expandsAliases = true }
     startNewShell(script, name: name, arguments: Array(rest), options: options, task: &task, context: &context)
   }
 
   private mutating func runScript(
     _ script: String, name: String, arguments: [String], task: inout ShellTask, context: inout ShellExecutionContext
   ) {
-    var options = ShellTask.Options()
+    var options = ShellOptions()
     options.expandsBraces = script.hasPrefix("#!") && script.prefix { $0 != "\n" }.hasSuffix("bash")
+    options.expandsAliases = !options.expandsBraces
     startNewShell(script, name: name, arguments: arguments, options: options, task: &task, context: &context)
   }
 
   /// Starts a new shell. The new shell replaces the current task if that task has nothing else to run, and otherwise
   /// runs in a child task.
   private mutating func startNewShell(
-    _ script: String?, name: String, arguments: [String], options: ShellTask.Options, task: inout ShellTask,
+    _ script: String?, name: String, arguments: [String], options: ShellOptions, task: inout ShellTask,
     context: inout ShellExecutionContext
   ) {
     let frame = script.map { context.parseScriptIntoFrame($0) } ?? .interactive(pending: "", hasPrompted: false)
@@ -323,7 +327,13 @@ extension ShellProcess {
     case .read:
       return try openRedirectionReturningFileID(
         redirection.target, reads: true, truncates: false, appends: false, task: task, context: &context)
-    case .write:
+    case .write, .overwrite:
+      if case .write = redirection.kind, task.options.keepsExistingFiles {
+        let path = task.absolutePath(of: redirection.target)
+        if !path.hasPrefix("/dev/"), case .file? = context.files.entry(path)?.content {
+          throw RedirectionError(message: "can't create \(redirection.target): \(FileError.exists.message)")
+        }
+      }
       return try openRedirectionReturningFileID(
         redirection.target, reads: false, truncates: true, appends: false, task: task, context: &context)
     case .readWrite:
@@ -386,41 +396,5 @@ extension ShellProcess {
     }
     if let twin { openFiles.retainOpenFile(twin) }
     return twin
-  }
-}
-
-extension ShellTask.Options {
-  static func refusal(of option: String) -> String {
-    "the option \(option) is unknown or not modelled; the lab supports -a -e -f -u -x -o pipefail"
-  }
-
-  /// Sets a shell option by its letter. Returns false for an unknown option.
-  mutating func trySetOption(letter: Character, enabled isOn: Bool) -> Bool {
-    switch letter {
-    case "e": exitsOnError = isOn
-    case "u": failsOnUnset = isOn
-    case "x": traces = isOn
-    case "f": isGlobbing = !isOn
-    case "a": exportsAssignments = isOn
-    // These concern profiles, job control, the command cache and ERR traps, which this shell does not have.
-    case "l", "i", "s", "m", "h", "b", "E": break
-    case "v", "n", "C": return !isOn
-    default: return false
-    }
-    return true
-  }
-
-  /// Sets a shell option by its `-o` name. Returns false for an unknown option.
-  mutating func trySetOption(named name: String, enabled isOn: Bool) -> Bool {
-    switch name {
-    case "allexport": exportsAssignments = isOn
-    case "errexit": exitsOnError = isOn
-    case "nounset": failsOnUnset = isOn
-    case "xtrace": traces = isOn
-    case "noglob": isGlobbing = !isOn
-    case "pipefail": failsInPipes = isOn
-    default: return false
-    }
-    return true
   }
 }

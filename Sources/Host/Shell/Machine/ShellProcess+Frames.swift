@@ -42,11 +42,11 @@ extension ShellProcess {
       task.variables.set(loop.name, to: values[next])
       task.frames += [.forEach(loop, values: values, next: next + 1), .begin(loop.body)]
     case .children(let children): awaitChildren(children, task: &task, context: &context)
-    case .awaitTimeoutChild(let child, let limit, let signal):
+    case .awaitTimeoutChild(let child, let limit, let signal, let keepsStatus):
       if !task.running.contains(child) || limit <= context.now {
         if task.running.contains(child) {
           signals.append((child, signal))
-          task.frames.append(.status(configuration.hasBusybox ? 128 + signal : 124))
+          if !keepsStatus { task.frames.append(.status(configuration.hasBusybox ? 128 + signal : 124)) }
           if configuration.hasBusybox, signal == Signal.terminate, !task.frames.dropLast().allSatisfy(\.isExhausted) {
             write(Array("Terminated\n".utf8), to: 2, task: &task, context: &context)
           }
@@ -64,7 +64,7 @@ extension ShellProcess {
         reportDiskFull(commandName: "yes", task: &task, context: &context)
         recordCommandExitStatus(&task, exitStatus: 1, context: &context)
       }
-    case .dispatch(let arguments): dispatchCommand(arguments, task: &task, context: &context)
+    case .dispatch(let arguments): dispatchCommand(arguments, task: &task, context: &context, skippingFunctions: true)
     case .xargs(let run): continueXargs(run, task: &task, context: &context)
     case .read(let read): continueReadBuiltin(read, task: &task, context: &context)
     case .interactive(let pending, let hasPrompted):
@@ -114,11 +114,28 @@ extension ShellProcess {
     case .forEach(let loop): task.frames.append(.expand(PendingWordExpansion(purpose: .forEach(loop))))
     case .choice(let subject, let cases):
       task.frames.append(.expand(PendingWordExpansion(purpose: .choice(subject, cases))))
-    case .function(let name, let body):
-      task.functions[name] = body
+    case .line(let parsed, let source): beginLine(parsed, source: source, task: &task, context: &context)
+    case .function(let name, let function):
+      task.functions[name] = function
       task.status = 0
     case .redirected(let command, let redirections):
       task.frames.append(.expand(PendingWordExpansion(purpose: .redirect(command, redirections))))
+    }
+  }
+
+  /// Begins a complete command of a script. As in a real shell, an alias applies from the line after its definition.
+  private mutating func beginLine(
+    _ parsed: ParsedShellCommand, source: ArraySlice<UInt8>, task: inout ShellTask, context: inout ShellExecutionContext
+  ) {
+    if task.aliases.isEmpty || !task.options.expandsAliases {
+      return beginCommand(parsed, task: &task, context: &context)
+    }
+    do throws(ShellSyntaxError) {
+      let line = try ShellParser.parseLine(source, aliases: task.aliases)
+      context.work += line.parsedByteCount * ShellCPUBudget.perParsedByte
+      beginCommand(line.command, task: &task, context: &context)
+    } catch {
+      task.frames.append(.script([], next: 0, error: error))
     }
   }
 

@@ -133,6 +133,11 @@ extension ShellProcess {
   ) -> Int {
     var status = 0
     for name in names {
+      if let text = task.aliases[name], asker == .type || asker == .command {
+        let line = asker == .type ? "\(name) is an alias for \(text)" : "alias \(name)=\(shellQuoted(text))"
+        printLine(line, task: &task, context: &context)
+        continue
+      }
       let builtin = ShellBuiltin(rawValue: name)
       var path: String?
       if name.contains("/") {
@@ -230,19 +235,6 @@ extension ShellProcess {
     return 0
   }
 
-  /// Returns the time at which `timeout` will stop an external program, or nil if it has no time limit.
-  public func timeoutDeadline(of id: ExternalProcessID) -> Instant? {
-    guard var current = externals[id.number]?.task else { return nil }
-    var earliest: Instant?
-    while let parent = tasks.first(where: { $0.value.running.contains(current) }) {
-      for case .awaitTimeoutChild(let child, let until, _) in parent.value.frames where child == current {
-        earliest = min(earliest ?? until, until)
-      }
-      current = parent.key
-    }
-    return earliest
-  }
-
   /// Runs `timeout`: starts the command in a child process and signals it if it is still running at the deadline.
   mutating func runTimeout(_ options: ParsedToolArguments, task: inout ShellTask, context: inout ShellExecutionContext)
   {
@@ -254,15 +246,17 @@ extension ShellProcess {
       writeError("timeout: usage: timeout [-s SIG] [-k SECS] SECS PROG ARGS", task: task, context: &context)
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
+    let keepsStatus = options.hasOption("preserve-status")
     if grace > .zero, max(limit, grace) < .hours(24 * 365) {
       // An inner `timeout` sends the first signal, and this one kills whatever survives it.
-      rest = ["timeout", "-s", String(signal), text] + rest
+      rest = ["timeout", "-s", String(signal)] + (keepsStatus ? ["--preserve-status"] : []) + [text] + rest
       signal = Signal.kill
       limit += grace
     }
     guard allowForkOrAbortCommand(&task, context: &context) else { return }
     let child = spawnChildTaskReturningPID(
       of: &task, frames: [.leave, .dispatch(Array(rest))], title: rest.joined(separator: " "))
-    task.frames.append(.awaitTimeoutChild(child: child, until: context.now + limit, signal: signal))
+    task.frames.append(
+      .awaitTimeoutChild(child: child, until: context.now + limit, signal: signal, keepsStatus: keepsStatus))
   }
 }

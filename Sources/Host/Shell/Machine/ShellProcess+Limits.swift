@@ -65,8 +65,7 @@ extension ShellProcess {
       writeError(text, task: task, context: &context)
       return 1
     }
-    let first = meant[0]
-    guard let word = options.operands.first else {
+    if options.operands.isEmpty {
       for resource in meant {
         let limit = task.limits[resource.name] ?? resource.usual
         let value = isHard ? limit.hard : limit.soft
@@ -75,18 +74,23 @@ extension ShellProcess {
       }
       return 0
     }
-    guard let value = word == "unlimited" ? -1 : UInt32(word).map({ Int64($0) * first.unit }) else {
-      return printErrorAndReturnFailureStatus("invalid number '\(word)'")
+    // bash sets several limits at once, as in `ulimit -n 65536 -u 4096`.
+    let named = letters.compactMap { letter in meant.first { $0.letter == letter } }
+    guard options.operands.count <= named.count else { return printErrorAndReturnFailureStatus("too many arguments") }
+    for (resource, word) in zip(named, options.operands) {
+      guard let value = word == "unlimited" ? -1 : UInt32(word).map({ Int64($0) * resource.unit }) else {
+        return printErrorAndReturnFailureStatus("invalid number '\(word)'")
+      }
+      var limit = task.limits[resource.name] ?? resource.usual
+      if UInt64(bitPattern: value) > UInt64(bitPattern: limit.hard),
+        !configuration.user.capabilities.contains(.raiseLimits)
+      {
+        return printErrorAndReturnFailureStatus("error setting limit: \(FileError.notPermitted.message)")
+      }
+      if isSoft || !isHard { limit.soft = value }
+      if isHard || !isSoft { limit.hard = value }
+      task.limits[resource.name] = limit
     }
-    var limit = task.limits[first.name] ?? first.usual
-    if UInt64(bitPattern: value) > UInt64(bitPattern: limit.hard),
-      !configuration.user.capabilities.contains(.raiseLimits)
-    {
-      return printErrorAndReturnFailureStatus("error setting limit: \(FileError.notPermitted.message)")
-    }
-    if isSoft || !isHard { limit.soft = value }
-    if isHard || !isSoft { limit.hard = value }
-    task.limits[first.name] = limit
     return 0
   }
 }

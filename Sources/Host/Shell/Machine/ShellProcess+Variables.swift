@@ -23,18 +23,56 @@ extension ShellProcess {
         return 0
       }
       for letter in word.dropFirst() {
+        if letter == "o", rest.isEmpty {
+          for (name, isSet) in task.options.setOptions {
+            let line = isOn ? name.padded(to: 16) + (isSet ? "on" : "off") : "set \(isSet ? "-" : "+")o \(name)"
+            printLine(line, task: &task, context: &context)
+          }
+          continue
+        }
         let isKnown =
           letter == "o"
           ? task.options.trySetOption(named: rest.popFirst() ?? "", enabled: isOn)
           : task.options.trySetOption(letter: letter, enabled: isOn)
         if !isKnown {
-          writeError("set: \(ShellTask.Options.refusal(of: word))", task: task, context: &context)
+          writeError("set: \(ShellOptions.refusal(of: word))", task: task, context: &context)
           return 2
         }
       }
     }
     if !rest.isEmpty { task.positional = Array(rest) }
     return 0
+  }
+
+  /// Runs bash's `shopt`, and returns its exit status.
+  mutating func runShopt(_ options: ParsedToolArguments, task: inout ShellTask, context: inout ShellExecutionContext)
+    -> Int
+  {
+    let isForSet = options.hasOption("o")
+    let isOn = options.hasOption("s")
+    let changes = isOn || options.hasOption("u")
+    let states = isForSet ? task.options.setOptions : task.options.shoptOptions
+    defer { task.variables.exportsAssignments = task.options.exportsAssignments }
+    var status = 0
+    for name in options.operands.isEmpty && !changes ? states.map(\.name) : options.operands {
+      if changes {
+        let isAccepted =
+          isForSet
+          ? task.options.trySetOption(named: name, enabled: isOn)
+          : task.options.trySetShoptOption(named: name, enabled: isOn)
+        if isAccepted { continue }
+      } else if let state = states.first(where: { $0.name == name }) {
+        let line = name.padded(to: 15) + (state.isOn ? "\ton" : "\toff")
+        if !options.hasOption("q") { printLine(line, task: &task, context: &context) }
+        if !state.isOn, !options.operands.isEmpty { status = 1 }
+        continue
+      }
+      let supported = states.map(\.name).joined(separator: " ")
+      writeError(
+        "shopt: \(name) is unknown or not modelled; the lab supports \(supported)", task: task, context: &context)
+      status = 1
+    }
+    return status
   }
 
   mutating func runExportOrReadonlyReturningStatus(
@@ -82,7 +120,10 @@ extension ShellProcess {
         let saved = SavedVariable(name: name, variable: task.variables.snapshotOfVariable(name))
         task.frames[index] = .call(positional: positional, locals: [saved] + locals)
       }
-      if let value { task.variables.set(name, to: value) } else if index != nil { task.variables.unset(name) }
+      if value == nil, index != nil { task.variables.unset(name) }
+      if options.hasOption("i") { task.variables.makeInteger(name) }
+      if let value { task.variables.set(name, to: value) }
+      if options.hasOption("x") { task.variables.export(name) }
       if options.hasOption("r") { task.variables.makeReadOnly(name) }
     }
   }
@@ -104,6 +145,8 @@ extension ShellProcess {
   ) {
     var read = PendingReadBuiltin(names: options.operands.isEmpty ? ["REPLY"] : options.operands)
     read.isRaw = options.hasOption("r")
+    read.descriptor = options.number("u") ?? 0
+    read.maxByteCount = options.number("n").map { max(1, $0) } ?? .max
     if let text = options["t"] {
       guard let timeout = Applet.parseSleepDuration(text), timeout < .hours(24 * 365) else {
         return refuseArguments("read: invalid timeout '\(text)'", task: &task, context: &context)
@@ -120,10 +163,13 @@ extension ShellProcess {
   mutating func continueReadBuiltin(
     _ read: PendingReadBuiltin, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
-    guard let file = task.descriptors[0] else {
+    guard let file = task.descriptors[read.descriptor] else {
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
-    switch openFiles.readLine(file, allowsPartialLine: true, files: context.files, rng: &context.rng) {
+    let limit = read.maxByteCount - read.text.count
+    switch openFiles.readLine(
+      file, allowsPartialLine: true, maxByteCount: limit, files: context.files, rng: &context.rng)
+    {
     case .nothingYet where context.now < read.deadline:
       task.frames.append(.read(read))
       task.wait = .readable(file, until: read.deadline)
@@ -138,6 +184,10 @@ extension ShellProcess {
       context.work += ShellCPUBudget.perLine + more.text.count
       let isWhole = line.last == newlineByte
       if isWhole { more.text.removeLast() }
+      if more.text.count >= read.maxByteCount {
+        assignReadVariables(for: read, from: Array(more.text.prefix(read.maxByteCount)), task: &task)
+        return recordCommandExitStatus(&task, exitStatus: 0, context: &context)
+      }
       let goesOn = !read.isRaw && more.text.reversed().prefix { $0 == UInt8(ascii: "\\") }.count % 2 == 1
       if isWhole ? goesOn : openFiles.mayReceiveMoreData(file) {
         if isWhole { more.text.removeLast() }

@@ -22,22 +22,6 @@ struct ShellTask: Sendable {
     case ended
   }
 
-  struct Options: Sendable {
-    var exitsOnError = false
-    var failsOnUnset = false
-    var traces = false
-    var isGlobbing = true
-    var failsInPipes = false
-    var exportsAssignments: Bool = false
-    /// Whether brace expansion is on, as in bash but not in a POSIX shell.
-    var expandsBraces = false
-
-    /// The option letters that `$-` expands to.
-    var flags: String {
-      (exitsOnError ? "e" : "") + (isGlobbing ? "" : "f") + (failsOnUnset ? "u" : "") + (traces ? "x" : "")
-    }
-  }
-
   let processID: Int
   /// The value of `$$`: the process ID of the shell, which its subshells share.
   var shellID: Int
@@ -53,13 +37,13 @@ struct ShellTask: Sendable {
   var filter: RunningStreamFilter?
   var wait: WaitCondition?
   var variables: ShellVariables
-  var functions = SortedMap<String, ParsedShellCommand>()
+  var functions = SortedMap<String, ShellFunction>()
   var positional: [String] = [] { didSet { hasOwnPositional = true } }
   /// Whether this task set its own positional parameters (`$1`, `$2`, …) instead of inheriting them from its parent.
   private(set) var hasOwnPositional = true
   var directory: String
   var descriptors = SortedMap<Int, Int>()
-  var options = Options()
+  var options = ShellOptions()
   /// The permissions that new files do not get (`umask`).
   var creationMask: UInt16 = FileTree.defaultCreationMask
   var aliases: SortedMap<String, String> = [:]
@@ -119,8 +103,7 @@ struct ShellTask: Sendable {
   var surroundings: WordExpander.SpecialParameters {
     WordExpander.SpecialParameters(
       name: name, positional: positional, status: status, processID: shellID, lastBackground: lastBackground,
-      flags: options.flags, directory: directory, isGlobbing: options.isGlobbing,
-      expandsBraces: options.expandsBraces, failsOnUnset: options.failsOnUnset)
+      directory: directory, options: options)
   }
 
   func absolutePath(of path: String) -> String { FileTree.absolutePath(path, from: directory) }
@@ -146,7 +129,7 @@ enum ShellStackFrame: Sendable {
   case forEach(ForLoop, values: [String], next: Int)
   case children([Int])
   /// Waits for the command that `timeout` started, and sends it `signal` if it is still running at the time `until`.
-  case awaitTimeoutChild(child: Int, until: Instant, signal: Int)
+  case awaitTimeoutChild(child: Int, until: Instant, signal: Int, keepsStatus: Bool)
   case call(positional: [String], locals: [SavedVariable])
   /// Marks the bottom of the frames of a file that `source` or `.` is running. A `return` in that file pops frames down
   /// to this marker.
@@ -157,7 +140,7 @@ enum ShellStackFrame: Sendable {
   case filter
   /// Runs `yes`, which prints these bytes repeatedly.
   case yes([UInt8])
-  /// Runs a command whose arguments are fully expanded.
+  /// Runs a command for a program such as `sudo` or `xargs`, which knows none of the shell's functions.
   case dispatch([String])
   case xargs(XargsCommandQueue)
   case read(PendingReadBuiltin)
@@ -232,6 +215,10 @@ struct SavedFileDescriptor: Sendable {
 struct PendingReadBuiltin: Sendable {
   var names: [String]
   var isRaw = false
+  /// The file descriptor to read, which `read -u` sets.
+  var descriptor: Int = 0
+  /// The number of bytes after which `read -n` returns.
+  var maxByteCount: Int = .max
   /// The time at which `read -t` gives up.
   var deadline: Instant = .distantFuture
   /// The line read so far. A trailing backslash continues it on the next line.

@@ -7,6 +7,8 @@ struct ShellVariables: Sendable {
     var value: String?
     var isExported = false
     var isReadOnly = false
+    /// Whether an assigned value is evaluated as arithmetic, as after `local -i`.
+    var isInteger: Bool = false
     /// The subshell nesting depth of the process that set this value. It tells a process's own values apart from
     /// inherited ones.
     fileprivate var generation: Int32 = 0
@@ -57,13 +59,18 @@ struct ShellVariables: Sendable {
     return variables
   }
 
-  mutating func set(_ name: String, to value: String) {
+  mutating func set(_ name: String, to text: String) {
+    var value = text
+    if table[name]?.isInteger == true, Int64(text) == nil {
+      value = String((try? ArithmeticEvaluator.evaluate(text, variables: &self)) ?? 0)
+    }
     memoryUsage += table[name, default: Variable()].setValueReturningMemoryDelta(value, atSubshellDepth: generation)
     if exportsAssignments { export(name) }
   }
   mutating func unset(_ name: String) { restore(name, to: nil) }
   mutating func export(_ name: String) { table[name, default: Variable()].isExported = true }
   mutating func unexport(_ name: String) { table.update(name) { $0.isExported = false } }
+  mutating func makeInteger(_ name: String) { table[name, default: Variable()].isInteger = true }
   mutating func makeReadOnly(_ name: String) { table[name, default: Variable()].isReadOnly = true }
 
   /// Returns a variable's value and flags, for a later `restore`.

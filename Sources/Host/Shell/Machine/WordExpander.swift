@@ -31,11 +31,8 @@ struct WordExpander {
     var status: Int
     var processID: Int
     var lastBackground: Int?
-    var flags: String
     var directory: String
-    var isGlobbing = true
-    var expandsBraces = false
-    var failsOnUnset = false
+    var options: ShellOptions
     /// The maximum number of bytes that an expansion may produce.
     var memory = Int.max
   }
@@ -78,7 +75,7 @@ struct WordExpander {
       if let text = word.plainText {
         try countTowardMemoryLimit(byteCount: text.utf8.count)
         fields.append(text)
-      } else if surroundings.expandsBraces, let alternatives = try expandBraces(in: word) {
+      } else if surroundings.options.expandsBraces, let alternatives = try expandBraces(in: word) {
         for word in alternatives { try appendFields(of: word, to: &fields) }
       } else {
         try appendFields(of: word, to: &fields)
@@ -216,7 +213,7 @@ struct WordExpander {
     var result = value ?? ""
     switch parameter.operation {
     case .plain:
-      if isUnset && surroundings.failsOnUnset { throw .failure("\(name): parameter not set") }
+      if isUnset && surroundings.options.failsOnUnset { throw .failure("\(name): parameter not set") }
     case .length:
       result = String(name == "@" || name == "*" ? surroundings.positional.count : result.unicodeScalars.count)
     case .orElse(let word, let colon):
@@ -307,7 +304,7 @@ struct WordExpander {
     case "#": return String(surroundings.positional.count)
     case "$": return String(surroundings.processID)
     case "!": return surroundings.lastBackground.map(String.init)
-    case "-": return surroundings.flags
+    case "-": return surroundings.options.flags
     case "0": return surroundings.name
     case "@", "*": return surroundings.positional.isEmpty ? nil : surroundings.positional.joined(separator: " ")
     case "RANDOM" where variables["RANDOM"] == nil: return try nextProvidedValueOrThrow(for: .random)
@@ -370,7 +367,8 @@ struct WordExpander {
   /// Returns the paths that match a field, or the field itself if it is not a pattern or nothing matches.
   private func expandGlob(_ pieces: [TextSegment]) -> [String] {
     let literal = pieces.map(\.text).joined()
-    guard surroundings.isGlobbing, pieces.contains(where: { !$0.isQuoted && GlobPattern.containsWildcard($0.text) })
+    guard surroundings.options.isGlobbing,
+      pieces.contains(where: { !$0.isQuoted && GlobPattern.containsWildcard($0.text) })
     else {
       return [literal]
     }
@@ -396,13 +394,14 @@ struct WordExpander {
         let directory = FileTree.absolutePath(prefix.isEmpty ? "." : prefix, from: surroundings.directory)
         let names = (try? files.listDirectory(directory)) ?? []
         return names.filter { name in
-          (!name.hasPrefix(".") || text.hasPrefix(".")) && pattern.matches(name)
+          (!name.hasPrefix(".") || text.hasPrefix(".") || surroundings.options.globsHiddenFiles)
+            && pattern.matches(name)
             && (isLast || files.isDirectory(FileTree.absolutePath(name, from: directory)))
         }
         .map { prefix + $0 + (isLast ? "" : "/") }
       }
     }
-    return found.isEmpty ? [literal] : found
+    return found.isEmpty && !surroundings.options.dropsUnmatchedGlobs ? [literal] : found
   }
 }
 

@@ -24,7 +24,7 @@ public struct LoopFreeScript {
       return simple.redirections.allSatisfy(Self.touchesNoFile)
     case .pipeline(let parts, _), .sequence(let parts): return parts.allSatisfy { tryAdd($0) }
     case .and(let first, let second), .or(let first, let second): return tryAdd(first) && tryAdd(second)
-    case .subshell(let body): return tryAdd(body)
+    case .subshell(let body), .line(let body, _): return tryAdd(body)
     case .redirected(let body, let redirections): return tryAdd(body) && redirections.allSatisfy(Self.touchesNoFile)
     case .conditional(let clauses, let otherwise):
       return tryAdd(.sequence(clauses.flatMap { [$0.condition, $0.body] } + [otherwise].compactMap { $0 }))

@@ -11,8 +11,17 @@ indirect enum ParsedShellCommand: Sendable {
   case loop(WhileLoop)
   case forEach(ForLoop)
   case choice(ShellWord, [CaseBranch])
-  case function(name: String, body: ParsedShellCommand)
+  case function(name: String, ShellFunction)
   case redirected(ParsedShellCommand, [Redirection])
+  /// A complete command of a script, with its text. The text is parsed again if the shell has aliases by then.
+  case line(ParsedShellCommand, source: ArraySlice<UInt8>)
+}
+
+/// A shell function.
+struct ShellFunction: Sendable {
+  let body: ParsedShellCommand
+  /// The text that defines the function, with its aliases already expanded.
+  let source: String
 }
 
 /// A POSIX simple command: assignments, words and redirections.
@@ -58,6 +67,8 @@ struct CaseBranch: Sendable {
 struct Redirection: Sendable {
   enum Kind: Sendable {
     case read, write, append, readWrite
+    /// `>|`, which also replaces a file after `set -C`.
+    case overwrite
     case duplicate
     /// `&>` and `&>>`: standard output and standard error together.
     case both(append: Bool)

@@ -9,7 +9,10 @@ extension ShellParser {
   }
 
   private mutating func parseCommandBody() throws(ShellSyntaxError) -> ParsedShellCommand {
+    let wasAlias = try expandAliases()
     skipBlanks()
+    // An empty alias is a command that does nothing.
+    if wasAlias, isAtEnd || peek == newlineByte || peek == UInt8(ascii: ";") { return .simple(SimpleCommand()) }
     if isAtEnd { throw unexpectedEndError(expecting: nil) }
     guard let compound = try parseCompoundCommand() else { return try parseSimpleCommand() }
     var redirections: [Redirection] = []
@@ -145,16 +148,27 @@ extension ShellParser {
       }
       if hasParentheses || isMarked {
         try skipBlankLines()
-        return .function(name: name, body: try parseCommand())
+        let body = try parseCommand()
+        return .function(name: name, ShellFunction(body: body, source: sourceText(from: start)))
       }
     }
     at = start
     return nil
   }
 
+  /// Returns the text from `start` to the current position, with the here-documents that follow the current line.
+  private func sourceText(from start: Int) -> String {
+    var text = Array(bytes[start..<at])
+    if let end = resumeAfterLine, let lineEnd = bytes[at...].firstIndex(of: newlineByte), lineEnd < end {
+      text += bytes[lineEnd..<end]
+    }
+    return String(decoding: text, as: UTF8.self)
+  }
+
   private mutating func parseSimpleCommand() throws(ShellSyntaxError) -> ParsedShellCommand {
     var command = SimpleCommand()
     while true {
+      if command.words.isEmpty || followsAliasEndingInBlank { try expandAliases() }
       if let redirection = try parseRedirection() {
         command.redirections.append(redirection)
       } else if command.words.isEmpty, let assignment = try parseAssignment() {

@@ -40,8 +40,10 @@ extension ShellParser {
       at += 2
       return Redirection(descriptor: number ?? 1, kind: .append, target: try parseRedirectionTarget())
     case (UInt8(ascii: ">"), _):
-      at += next == UInt8(ascii: "|") ? 2 : 1
-      return Redirection(descriptor: number ?? 1, kind: .write, target: try parseRedirectionTarget())
+      let isForced = next == UInt8(ascii: "|")
+      at += isForced ? 2 : 1
+      return Redirection(
+        descriptor: number ?? 1, kind: isForced ? .overwrite : .write, target: try parseRedirectionTarget())
     default:
       at = start
       return nil

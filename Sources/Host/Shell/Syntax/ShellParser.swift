@@ -10,7 +10,8 @@ import SimBase
 ///
 /// Source: POSIX.1-2017, Shell & Utilities, §2.10 (grammar); busybox ash for the error messages.
 struct ShellParser {
-  let bytes: [UInt8]
+  /// The script. An alias is replaced in it when the parser reaches it.
+  var bytes: [UInt8]
   var at: Int
   /// The offset at which parsing continues after the current line, skipping the here-document bodies that follow the
   /// line. Nil if the line has no here-documents.
@@ -19,6 +20,8 @@ struct ShellParser {
   private var depth = 0
   /// Whether the script ended before the closing delimiter of the most recent here-document.
   var hasOpenHereDocument = false
+  var aliases: SortedMap<String, String> = [:]
+  var aliasExpansions: [AliasExpansion] = []
 
   init(_ text: String) { self.init(Array(text.utf8)) }
 
@@ -32,7 +35,11 @@ struct ShellParser {
     var parser = ShellParser(text)
     var commands: [ParsedShellCommand] = []
     do throws(ShellSyntaxError) {
-      while let command = try parser.parseCompleteCommand() { commands.append(command) }
+      var start = 0
+      while let command = try parser.parseCompleteCommand() {
+        commands.append(.line(command, source: parser.bytes[start..<parser.at]))
+        start = parser.at
+      }
       return (commands, nil)
     } catch {
       return (commands, error)
@@ -183,6 +190,8 @@ struct ShellParser {
   func makeSubparser(_ bytes: [UInt8]) -> ShellParser {
     var parser = ShellParser(bytes)
     parser.depth = depth
+    parser.aliases = aliases
+    for expansion in aliasExpansions where expansion.range.contains(at) { parser.aliases[expansion.name] = nil }
     return parser
   }
 

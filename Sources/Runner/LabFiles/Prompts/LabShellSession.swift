@@ -8,10 +8,8 @@ package struct ShellSessionState: Equatable {
   /// The files of the simulated client machine. Nil for a node, which stores its own files.
   package var files: FileTree?
   package var directory: String?
-  /// A shell script that restores the session's variables.
-  package var variables: String = ""
-  /// The shell commands that defined functions in this session.
-  package var functions: [String] = []
+  /// A shell script that restores the session's variables, functions, aliases, umask and options.
+  package var script: String = ""
 
   package init() {}
 }
@@ -45,7 +43,7 @@ package final class LabShellSession {
       if machine == .laptop { state.files = files.tree }
       if let shell, shell.status != nil {
         state.directory = directory
-        state.variables = shell.variables
+        state.script = shell.process.restoringScript
       }
       return state
     }
@@ -107,9 +105,6 @@ package final class LabShellSession {
       status = 1
     }
     isBusy = false
-    if script.prefix(while: { $0 != "{" }).trimmed().hasSuffix("()"), script.hasSuffix("}") {
-      stored.functions = stored.functions.filter { $0 != script } + [script]
-    }
     if hasInputEnded { close() }
     return (console.takeOutput(), status)
   }
@@ -118,7 +113,7 @@ package final class LabShellSession {
     var settings = machine.shellSettings(on: prompts.backend, for: console)
     settings.directory = directory
     let shell = makeShellDriver(
-      of: ShellProcess(script: stored.variables + stored.functions.joined(separator: "\n"), settings))
+      of: ShellProcess(script: stored.script, settings))
     shell.send(console.size == nil ? .endOfInput : .start)
     if shell.status == nil { shell.kill() }
     return shell

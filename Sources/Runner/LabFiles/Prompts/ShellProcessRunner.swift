@@ -178,17 +178,6 @@ package final class ShellProcessRunner {
     previewShellActions(after: .wantsInput(id), .bytes([0])).first == .feed(id, [0])
   }
 
-  /// A shell script that sets this session's variables in another shell.
-  var variables: String {
-    var copy = process
-    var tree = FileTree()
-    var rng = rng
-    var out = Outbox<ShellAction>()
-    copy.loadScript("{ set; export -p; } >/variables")
-    copy.step(.start, at: now, files: &tree, rng: &rng, into: &out)
-    return tree.readText("/variables") ?? ""
-  }
-
   private func previewShellActions(after inputs: ShellInput...) -> [ShellAction] {
     var copy = process
     var tree = files.tree

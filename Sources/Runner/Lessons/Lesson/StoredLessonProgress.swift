@@ -52,8 +52,8 @@ struct StoredLessonProgress: Equatable {
       var state = ShellSessionState()
       state.files = files == FileTree() ? nil : files
       state.directory = prompt["directory"].string
-      state.variables = prompt["variables"].string ?? ""
-      state.functions = prompt["functions"].strings
+      // Earlier builds stored functions apart from the rest of the script.
+      state.script = (prompt["variables"].string ?? "") + prompt["functions"].strings.joined(separator: "\n")
       prompts[prompt["node"].string.map(CommandLocation.node) ?? .laptop] = state
     }
   }
@@ -66,7 +66,7 @@ struct StoredLessonProgress: Equatable {
       [
         "node": machine == .laptop ? .null : .string(machine.name),
         "directory": prompt.directory.map(JSON.string) ?? .null,
-        "variables": .string(prompt.variables), "functions": .stringArray(prompt.functions),
+        "variables": .string(prompt.script),
       ]
     }
     let stored: JSON = [
