@@ -112,7 +112,9 @@ package struct DryRun {
       Set(specs.compactMap { $0["TaskTemplate"]["ContainerSpec"]["Image"].string.flatMap(ImageCheck.taggedName) })
     }
     let new = imageNames(in: command.serviceSpecs).subtracting(imageNames(in: services.map { $0["Spec"] }))
-    images = new.sorted().map { ImageCheck(of: $0, answer: command.registryAnswers[$0] ?? source.registry?($0, true)) }
+    images = new.sorted().map {
+      ImageCheck(of: $0, answer: command.registryAnswers[$0] ?? source.registry?($0, command.sendsLogin))
+    }
     spec.plannedServices = command.serviceSpecs
     spec.missingImages = images.filter { $0.status == .missing }.map(\.image)
   }
