@@ -61,6 +61,14 @@ public struct EngineConfig: Sendable {
   /// Creates the config of a small machine with the built-in images.
   public init() {}
 
+  /// Selects the behaviour and the images with which the history of a lab of format 1 replays.
+  public mutating func behaveAsInFormat1() {
+    behavesAsInFormat1 = true
+    var old = library.value
+    old.useDatabasesOfFormat1()
+    library = Shared(old)
+  }
+
   /// Gives images minimal file systems instead of detailed ones.
   ///
   /// Labs saved in storage format 3 or earlier need this to load. They store only how each container's files differ

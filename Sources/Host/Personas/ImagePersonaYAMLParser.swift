@@ -133,7 +133,9 @@ struct ImagePersonaYAMLParser {
       persona.config.exposedPorts.append(try self.parsePort(port.stringValue(), at: port))
     }
     persona.config.exposedPorts = SortedMap(persona.config.exposedPorts.map { ($0, true) }).keys
-    persona.config.volumes += try fields["volumes"]?.stringValues() ?? []
+    for path in try fields["volumes"]?.stringValues() ?? [] where !persona.config.volumes.contains(path) {
+      persona.config.volumes.append(path)
+    }
     for (key, value) in try fields["labels"]?.keyValueStrings() ?? [] {
       persona.config.labels.append(.init(key, value))
     }

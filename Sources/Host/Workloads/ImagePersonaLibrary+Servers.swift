@@ -4,7 +4,9 @@ import SimServers
 // Server images, which run until they are stopped. Sizes and settings: Docker Hub, 2025.
 
 extension ImagePersonaLibrary {
-  static let servers: [Persona] = [
+  static let servers: [Persona] = databases + otherServers
+
+  private static let otherServers: [Persona] = [
     makeNginxPersona(
       tags: ["alpine", "stable-alpine", "mainline-alpine"], layers: [.alpine, .init("nginx alpine", size: 44_200_000)]),
     makeNginxPersona(tags: [], layers: [.debian, .init("nginx", size: 113_500_000)]),
@@ -42,30 +44,46 @@ extension ImagePersonaLibrary {
       entrypoint: ["/sbin/tini", "--"], command: ["node", "server.js"], startupSteps: [.pause(.milliseconds(700))],
       binary: "node",
       tools: .busybox),
-    makeDatabasePersona(
-      named: "postgres", layers: [.debian, .init("postgres 18", size: 360_000_000)], port: 5432, binary: "postgres",
-      stopSignal: "SIGINT"),
-    makeDatabasePersona(
-      named: "mysql", layers: [.init("oracle linux 9", size: 118_000_000), .init("mysql 9", size: 680_000_000)],
-      port: 3306, binary: "mysqld", stopSignal: nil),
-    makeDatabasePersona(
-      named: "mariadb", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mariadb", size: 252_000_000)],
-      port: 3306, binary: "mariadbd", stopSignal: nil),
-    makeDatabasePersona(
-      named: "mongo", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mongo 8", size: 790_000_000)],
-      port: 27017, binary: "mongod", stopSignal: nil),
-    makeDatabasePersona(
-      named: "rabbitmq", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("rabbitmq", size: 150_000_000)],
-      port: 5672,
-      binary: "rabbitmq-server", stopSignal: nil),
-    makeDatabasePersona(
-      named: "memcached", layers: [.debian, .init("memcached", size: 6_300_000)], port: 11211, binary: "memcached",
-      stopSignal: nil),
     makeServerPersona(
       named: "traefik", layers: [.alpine, .init("traefik 3", size: 215_000_000)], port: 80,
       entrypoint: ["/entrypoint.sh"],
       command: ["traefik"], startupSteps: [], binary: "traefik", tools: .busybox),
   ]
+
+  /// Source of ports, volumes and stop signals: the Dockerfiles in docker-library/postgres, mysql, mongo, rabbitmq and
+  /// memcached, and in MariaDB/mariadb-docker.
+  private static let databases: [Persona] = [
+    makeDatabasePersona(
+      named: "postgres", layers: [.debian, .init("postgres 18", size: 360_000_000)], port: 5432, binary: "postgres",
+      volumes: ["/var/lib/postgresql"], stopSignal: "SIGINT"),
+    makeDatabasePersona(
+      named: "mysql", layers: [.init("oracle linux 9", size: 118_000_000), .init("mysql 9", size: 680_000_000)],
+      port: 3306, extraPorts: [33060], binary: "mysqld", volumes: ["/var/lib/mysql"]),
+    makeDatabasePersona(
+      named: "mariadb", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mariadb", size: 252_000_000)],
+      port: 3306, binary: "mariadbd", volumes: ["/var/lib/mysql"]),
+    makeDatabasePersona(
+      named: "mongo", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("mongo 8", size: 790_000_000)],
+      port: 27017, binary: "mongod", volumes: ["/data/configdb", "/data/db"]),
+    makeDatabasePersona(
+      named: "rabbitmq", layers: [.init("ubuntu 24.04", size: 78_100_000), .init("rabbitmq", size: 150_000_000)],
+      port: 5672, extraPorts: [4369, 5671, 15691, 15692, 25672], binary: "rabbitmq-server",
+      volumes: ["/var/lib/rabbitmq"]),
+    makeDatabasePersona(
+      named: "memcached", layers: [.debian, .init("memcached", size: 6_300_000)], port: 11211, binary: "memcached",
+      volumes: []),
+  ]
+
+  /// Gives each database the one port and the one volume, `/var/lib/NAME`, that it had in labs of format 1. Anonymous
+  /// volumes draw random names, so the history of such a lab replays to the same IDs only with these.
+  public mutating func useDatabasesOfFormat1() {
+    for var persona in Self.builtIn where Self.databases.contains(where: { $0.name == persona.name }) {
+      if userPersonas.contains(where: { $0.name == persona.name }) { continue }
+      persona.config.exposedPorts = persona.services.compactMap(\.port)
+      persona.config.volumes = ["/var/lib/\(persona.name)"]
+      userPersonas.append(persona)
+    }
+  }
 
   private static func makeNginxPersona(tags: [String], layers: [Persona.Layer]) -> Persona {
     var persona = makeServerPersona(
@@ -109,12 +127,14 @@ extension ImagePersonaLibrary {
   }
 
   private static func makeDatabasePersona(
-    named name: String, layers: [Persona.Layer], port: UInt16, binary: String, stopSignal: String?
+    named name: String, layers: [Persona.Layer], port: UInt16, extraPorts: [UInt16] = [], binary: String,
+    volumes: [String], stopSignal: String? = nil
   ) -> Persona {
     var persona = makeServerPersona(
       named: name, layers: layers, port: port, entrypoint: ["docker-entrypoint.sh"], command: [binary],
       startupSteps: [.pause(.milliseconds(1_500)), .writeError("ready to accept connections")],
-      stopReaction: .exits(0, after: .milliseconds(300)), binary: binary, volumes: ["/var/lib/\(name)"], tools: .debian)
+      stopReaction: .exits(0, after: .milliseconds(300)), binary: binary, extraPorts: extraPorts, volumes: volumes,
+      tools: .debian)
     persona.config.stopSignal = stopSignal
     return persona
   }

@@ -16,6 +16,10 @@ extension Persona {
       let missing = max(0, 2 - version.count { $0 == "." })
       persona.release = version + String(repeating: ".0", count: missing)
     }
+    // Source: the Dockerfiles in docker-library/postgres, for 17 and 18.
+    if name == "postgres", ImageVersion(tag: tag).isBefore([18]) {
+      persona.config.volumes = config.volumes.map { $0 == "/var/lib/postgresql" ? $0 + "/data" : $0 }
+    }
     if tag.includes("alpine"), toolbox == .debian {
       persona.isAlpine = true
       persona.extraTools += StandardToolSet.busyboxOnly.sorted()

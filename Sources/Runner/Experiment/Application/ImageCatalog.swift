@@ -51,9 +51,11 @@ struct ImageCatalog: Sendable {
   func entry(forImage image: String, of service: StackService) -> Entry? {
     guard let reference = try? ImageReference(image) else { return nil }
     let fullName = "/" + reference.familiarName
+    let taggedName = reference.lastComponent + ":" + (reference.withDefaultTag.tag ?? "")
     return entries.first { entry in
       let isMeant = entry.images.contains { pattern in
-        pattern.contains("/")
+        if pattern.contains(":") { return taggedName.matches(wildcard: pattern) }
+        return pattern.contains("/")
           ? fullName.matches(wildcard: "*/" + pattern) : reference.lastComponent.matches(wildcard: pattern)
       }
       return isMeant
@@ -76,8 +78,10 @@ struct ImageCatalog: Sendable {
 
 extension ImageCatalog.Entry {
   fileprivate init(_ field: YAMLField) throws(YAMLFileError) {
+    var hasSource = false
     for (key, value) in try field.pairs() {
       switch key {
+      case "source": hasSource = true
       case "images": images = try value.stringValues()
       case "names": names = try value.stringValues()
       case "any-image": namesApplyToAnyImage = try value.boolValue()
@@ -105,6 +109,7 @@ extension ImageCatalog.Entry {
       default: throw value.validationError("the catalogue has no such key.")
       }
     }
+    if !paths.isEmpty, !hasSource { throw field.validationError("`paths` needs a `source`, which may be `assumed`.") }
   }
 }
 

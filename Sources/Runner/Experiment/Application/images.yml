@@ -1,8 +1,8 @@
-# What is known of common container images. Model-written from knowledge of their documentation; nothing is measured.
+# What is known of common container images. It is model-written and assumed, except for the paths that a `source` names.
 # The FIRST entry that matches wins, so specific patterns come before general ones. In a pattern, * is a wildcard.
 #
 # images         Patterns. One without a slash matches the last path component of the image's name; one with a slash
-#                matches the name's end (bitnami/postgresql).
+#                matches the name's end (bitnami/postgresql). One with a colon matches the last component and the tag.
 # names          Patterns for a service's short name. They apply when the image is unknown or is an app, so that a
 #                worker built from the app's image is a worker.
 # any-image      true if `names` apply whatever the image is, as for a backup that runs in the database's image.
@@ -14,6 +14,8 @@
 # durable-when   Patterns that turn state cache into data. They are matched against each argument of the command and
 #                each NAME=value of the environment.
 # paths          The folders in the container where it keeps that state, in any variant of the image.
+# source         Required with paths: the GitHub repositories whose Dockerfile (or the file named) gives them, or
+#                `assumed`. Bitnami's paths, and those of an image whose repository is not listed, are assumed too.
 # writers        one if a second replica or start-first would split or corrupt its state or do its work twice (the
 #                default for state data); many if replicas may share those folders.
 # needed         always (default) if a service that names it cannot answer without it; sometimes if most requests do
@@ -65,6 +67,7 @@
   role: backup
   state: data
   paths: [/config, /data, /app/config]
+  source: assumed
   needed: sometimes
 
 # Schedulers and workers
@@ -128,6 +131,7 @@
   role: tool
   state: data
   paths: [/data]
+  source: [portainer/portainer]
   needed: sometimes
   needs-nothing: true
 - images: [dockersamples/visualizer, manomarks/visualizer, swarm-dashboard]
@@ -149,6 +153,7 @@
   role: tool
   state: data
   paths: [/var/lib/pgadmin]
+  source: assumed
   needed: sometimes
   needs-nothing: true
   startup: 15s
@@ -181,6 +186,7 @@
   role: app
   state: data
   paths: [/var/lib/grafana, /opt/bitnami/grafana/data]
+  source: [grafana/grafana]
   needed: sometimes
   needs-nothing: true
   startup: 5s
@@ -188,12 +194,14 @@
   role: database
   state: data
   paths: [/prometheus, /opt/bitnami/prometheus/data]
+  source: [prometheus/prometheus]
   needed: sometimes
   needs-nothing: true
 - images: [alertmanager, swarmprom-alertmanager]
   role: tool
   state: cache
   paths: [/alertmanager]
+  source: [prometheus/alertmanager]
   writers: one
   needed: sometimes
   needs-nothing: true
@@ -203,27 +211,32 @@
   state: cache
   durable-when: ["--persistence.file*"]
   paths: [/pushgateway]
+  source: [prometheus/pushgateway]
   writers: one
   needed: sometimes
 - images: [loki, grafana/tempo, victoria-metrics, victoria-logs]
   role: database
   state: data
   paths: [/loki, /var/tempo, /victoria-metrics-data, /victoria-logs-data]
+  source: [grafana/loki]
   needed: sometimes
 - images: [influxdb]
   role: database
   state: data
-  paths: [/var/lib/influxdb, /var/lib/influxdb2, /bitnami/influxdb]
+  paths: [/var/lib/influxdb, /var/lib/influxdb2, /var/lib/influxdb3, /bitnami/influxdb]
+  source: [influxdata/influxdata-docker]
   needed: sometimes
 - images: [graphite-statsd]
   role: database
   state: data
   paths: [/opt/graphite/storage]
+  source: assumed
   needed: sometimes
 - images: [uptime-kuma]
   role: app
   state: data
   paths: [/app/data]
+  source: [louislam/uptime-kuma README.md]
   needed: sometimes
   needs-nothing: true
   startup: 8s
@@ -231,6 +244,7 @@
   role: app
   state: data
   paths: [/usr/share/graylog/data]
+  source: [Graylog2/graylog-docker]
   needed: sometimes
   startup: 30s
 
@@ -245,6 +259,7 @@
 - images: [traefik]
   role: proxy
   paths: [/etc/traefik/acme]
+  source: assumed
   route-keys: [traefik.frontend.rule, "traefik.*.frontend.rule"]
 - images: [nginx-proxy]
   role: proxy
@@ -264,8 +279,13 @@
   role: proxy
   state: data
   paths: [/data, /etc/letsencrypt]
+  source: [NginxProxyManager/nginx-proxy-manager for /data]
   startup: 8s
-- images: [nginx, nginx-unprivileged, openresty, caddy, swarmprom-caddy, haproxy, "haproxytech/haproxy-*", envoy,
+- images: [caddy]
+  role: proxy
+  paths: [/data]
+  source: [caddyserver/caddy-docker]
+- images: [nginx, nginx-unprivileged, openresty, swarmprom-caddy, haproxy, "haproxytech/haproxy-*", envoy,
            envoy-alpine, varnish, linuxserver/swag, https-portal, kong, kong-gateway, apisix, krakend, cloudflared,
            oauth2-proxy]
   role: proxy
@@ -278,6 +298,7 @@
   role: database
   state: data
   paths: [/home/postgres/pgdata, /var/lib/postgresql, /var/lib/postgresql/data, /data]
+  source: assumed
   startup: 10s
   hosts: [etcd, consul, zookeeper]
   cluster: {when: ["PATRONI_*", "*patroni*", "SCOPE=*", "ETCD_HOST*", "ETCD3_HOST*"], quorum: one}
@@ -285,17 +306,29 @@
   role: database
   state: data
   paths: [/bitnami/postgresql]
+  source: assumed
   startup: 10s
   cluster: {when: ["REPMGR_PARTNER_NODES=*"], quorum: one}
-- images: [postgres, postgresql, postgis, pgvector, pgvecto-rs, timescaledb, timescaledb-ha, pgautoupgrade, citus]
+# From version 18 on, the entrypoint refuses a mount at /var/lib/postgresql/data.
+- images: ["postgres:18*", "postgres:19*", "postgres:latest", "postgres:alpine*", "postgres:bookworm",
+           "postgres:trixie", "postgis:18*", "postgis:19*", "pgvector:*pg18*", "pgvector:*pg19*",
+           "timescaledb:*pg18*", "timescaledb:*pg19*"]
+  role: database
+  state: data
+  paths: [/var/lib/postgresql]
+  source: [docker-library/postgres, postgis/docker-postgis, pgvector/pgvector, timescale/timescaledb-docker]
+  cluster: {when: ["PATRONI_*"], quorum: one}
+- images: ["postgres:*", postgresql, postgis, pgvector, pgvecto-rs, timescaledb, timescaledb-ha, pgautoupgrade, citus]
   role: database
   state: data
   paths: [/var/lib/postgresql/data, /var/lib/postgresql, /bitnami/postgresql, /home/postgres/pgdata]
+  source: [docker-library/postgres, postgis/docker-postgis, pgvector/pgvector, timescale/timescaledb-docker]
   cluster: {when: ["PATRONI_*"], quorum: one}
 - images: ["*galera*", percona-xtradb-cluster]
   role: database
   state: data
   paths: [/var/lib/mysql, /bitnami/mariadb]
+  source: assumed
   startup: 20s
   cluster: {when: ["*gcomm://*", "CLUSTER_JOIN=*", "CLUSTER_NAME=*", "MARIADB_GALERA_CLUSTER_*"], quorum: majority}
   note: After all its members have stopped, a Galera cluster may not start until one of them is bootstrapped again.
@@ -303,38 +336,45 @@
   role: database
   state: data
   paths: [/config]
+  source: assumed
   startup: 8s
 - images: [mysql, mysql-server, mariadb, percona, percona-server]
   role: database
   state: data
   paths: [/var/lib/mysql, /bitnami/mysql, /bitnami/mariadb]
+  source: [docker-library/mysql, MariaDB/mariadb-docker]
   startup: 8s
   cluster: {when: ["*gcomm://*", "--*group*replication*group*seeds*"], quorum: majority}
 - images: [mssql/server, mssql-server-linux, azure-sql-edge]
   role: database
   state: data
   paths: [/var/opt/mssql]
+  source: assumed
   startup: 15s
 - images: [oracle-xe, oracle-free]
   role: database
   state: data
   paths: [/opt/oracle/oradata]
+  source: assumed
   startup: 30s
 - images: [cockroach]
   role: database
   state: data
   paths: [/cockroach/cockroach-data]
+  source: assumed
   startup: 5s
   cluster: {when: ["--join", "--join=*"], quorum: majority}
 - images: [rqlite]
   role: database
   state: data
   paths: [/rqlite/file]
+  source: assumed
   cluster: {when: ["-join*", "-bootstrap-expect*"], quorum: majority}
 - images: [clickhouse, clickhouse-server]
   role: database
   state: data
   paths: [/var/lib/clickhouse, /bitnami/clickhouse]
+  source: assumed
   startup: 5s
 
 # Other databases
@@ -343,40 +383,48 @@
   role: database
   state: data
   paths: [/data/db, /data/configdb, /bitnami/mongodb]
+  source: [docker-library/mongo]
   cluster: {when: ["--replSet*", "* --replSet*", "MONGODB_REPLICA_SET_MODE=*"], quorum: majority}
 - images: [couchdb]
   role: database
   state: data
   paths: [/opt/couchdb/data, /bitnami/couchdb]
+  source: [apache/couchdb-docker]
   startup: 5s
 - images: [cassandra, scylla]
   role: database
   state: data
   paths: [/var/lib/cassandra, /var/lib/scylla, /bitnami/cassandra]
+  source: [docker-library/cassandra]
   startup: 45s
   cluster: {when: ["CASSANDRA_SEEDS=*", "--seeds*"], quorum: majority}
 - images: [couchbase, couchbase/server]
   role: database
   state: data
   paths: [/opt/couchbase/var]
+  source: assumed
   startup: 20s
 - images: [neo4j]
   role: database
   state: data
   paths: [/data, /bitnami/neo4j]
+  source: [neo4j/docker-neo4j]
   startup: 15s
 - images: [arangodb]
   role: database
   state: data
   paths: [/var/lib/arangodb3]
+  source: assumed
 - images: [rethinkdb]
   role: database
   state: data
   paths: [/data]
+  source: assumed
 - images: [openldap]
   role: database
   state: data
   paths: [/var/lib/ldap, /etc/ldap/slapd.d, /bitnami/openldap]
+  source: assumed
   needed: sometimes
 
 # Coordination stores
@@ -385,6 +433,7 @@
   role: database
   state: data
   paths: [/etcd-data, /var/lib/etcd, /bitnami/etcd]
+  source: assumed
   cluster:
     when: ["ETCD_INITIAL_CLUSTER=*", "ETCD_DISCOVERY*", "--initial-cluster*", "-initial-cluster*", "--discovery*"]
     quorum: majority
@@ -392,17 +441,20 @@
   role: database
   state: data
   paths: [/consul/data, /bitnami/consul]
+  source: assumed
   cluster: {when: ["*-bootstrap-expect*", "*bootstrap_expect*", "CONSUL_BOOTSTRAP_EXPECT=*"], quorum: majority}
 - images: [zookeeper, cp-zookeeper]
   role: database
   state: data
   paths: [/data, /datalog, /bitnami/zookeeper, /var/lib/zookeeper/data, /var/lib/zookeeper/log]
+  source: [31z4/zookeeper-docker]
   startup: 5s
   cluster: {when: ["ZOO_SERVERS=*", "ZOOKEEPER_SERVERS=*"], quorum: majority}
 - images: [vault, openbao]
   role: database
   state: data
   paths: [/vault/file, /vault/data, /openbao/file]
+  source: assumed
   needed: sometimes
   note: After a restart it is sealed, and serves no secrets until it is unsealed, unless auto-unseal is set up.
 
@@ -416,6 +468,7 @@
   state: cache
   durable-when: ["--appendonly", "*--appendonly yes*", REDIS_AOF_ENABLED=yes, VALKEY_AOF_ENABLED=yes]
   paths: [/data, /bitnami/redis/data, /bitnami/valkey/data]
+  source: [redis/docker-library-redis, valkey-io/valkey-container]
   writers: one
   cluster:
     when: ["--sentinel", "* --sentinel*", "*redis-sentinel", "--cluster-enabled*", "REDIS_NODES=*", "VALKEY_NODES=*"]
@@ -436,6 +489,7 @@
   role: queue
   state: data
   paths: [/var/lib/rabbitmq, /bitnami/rabbitmq/mnesia]
+  source: [docker-library/rabbitmq]
   needed: sometimes
   startup: 10s
   cluster: {when: ["RABBITMQ_CLUSTER_NODE_NAME=*", "*cluster_formation*", "*cluster_nodes*"], quorum: majority}
@@ -444,6 +498,7 @@
   role: queue
   state: data
   paths: [/var/lib/kafka/data, /bitnami/kafka, /kafka]
+  source: [apache/kafka]
   needed: sometimes
   startup: 10s
   cluster: {when: ["KAFKA_CONTROLLER_QUORUM_VOTERS=*,*", "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS=*,*"], quorum: majority}
@@ -451,6 +506,7 @@
   role: queue
   state: data
   paths: [/var/lib/redpanda/data]
+  source: assumed
   needed: sometimes
   cluster: {when: ["--seeds*"], quorum: majority}
 - images: [nats, nats-streaming]
@@ -458,6 +514,7 @@
   state: cache
   durable-when: ["-js", "--js", "--jetstream", "-sd", "--store_dir*"]
   paths: [/data, /tmp/nats/jetstream]
+  source: assumed
   writers: one
   needed: sometimes
   cluster: {when: ["--routes*", "-routes*"], quorum: one}
@@ -465,12 +522,14 @@
   role: queue
   state: cache
   paths: [/mosquitto/data]
+  source: assumed
   writers: one
   needed: sometimes
 - images: [emqx]
   role: queue
   state: data
   paths: [/opt/emqx/data]
+  source: assumed
   needed: sometimes
   startup: 10s
   cluster: {when: ["EMQX_CLUSTER__DISCOVERY*"], quorum: one}
@@ -478,6 +537,7 @@
   role: queue
   state: data
   paths: [/opt/activemq/data, /opt/apache-activemq/data, /var/lib/artemis-instance]
+  source: assumed
   needed: sometimes
   startup: 10s
 - images: [boky/postfix, namshi/smtp, ixdotai/smtp, postfix-relay]
@@ -490,29 +550,34 @@
   role: storage
   state: data
   paths: [/data, /data1, /data2, /data3, /data4, /export, /bitnami/minio/data]
+  source: [minio/minio for /data]
   needed: sometimes
   cluster: {when: ["http://*", "https://*", "MINIO_VOLUMES=*http*", "MINIO_DISTRIBUTED_NODES=*"], quorum: majority}
 - images: [seaweedfs]
   role: storage
   state: data
   paths: [/data]
+  source: assumed
   needed: sometimes
   cluster: {when: ["-peers*"], quorum: majority}
 - images: [dxflrs/garage]
   role: storage
   state: data
   paths: [/var/lib/garage/meta, /var/lib/garage/data]
+  source: assumed
   needed: sometimes
 - images: [registry]
   role: storage
   state: data
   paths: [/var/lib/registry]
+  source: [distribution/distribution-library-image]
   writers: many
   needed: sometimes
 - images: [elasticsearch, elasticsearch-oss, opensearch]
   role: storage
   state: data
   paths: [/usr/share/elasticsearch/data, /usr/share/opensearch/data, /bitnami/elasticsearch/data]
+  source: assumed
   needed: sometimes
   startup: 25s
   cluster:
@@ -522,12 +587,14 @@
   role: storage
   state: data
   paths: [/var/solr, /bitnami/solr]
+  source: [apache/solr-docker]
   needed: sometimes
   startup: 10s
 - images: [meilisearch, typesense, qdrant, weaviate]
   role: storage
   state: data
   paths: [/meili_data, /data, /qdrant/storage, /var/lib/weaviate]
+  source: assumed
   needed: sometimes
 
 # Sign-in
@@ -547,6 +614,7 @@
   role: app
   state: data
   paths: [/bitnami/wordpress]
+  source: assumed
   writers: many
   hosts: [mariadb]
   startup: 15s
@@ -554,29 +622,34 @@
   role: app
   state: data
   paths: [/var/www/html, /var/www/html/wp-content]
+  source: [docker-library/wordpress]
   writers: many
   hosts: [mysql]
 - images: [joomla, drupal, prestashop, matomo, mediawiki]
   role: app
   state: data
   paths: [/var/www/html, /opt/drupal/web/sites, /bitnami/joomla, /bitnami/drupal, /bitnami/prestashop, /bitnami/matomo,
-          /bitnami/mediawiki]
+          /var/www/data, /bitnami/mediawiki]
+  source: [joomla-docker/docker-joomla, docker-library/drupal, matomo-org/docker, wikimedia/mediawiki-docker]
   writers: many
 - images: [ghost]
   role: app
   state: data
   paths: [/var/lib/ghost/content, /bitnami/ghost]
+  source: [docker-library/ghost]
   startup: 8s
 - images: [directus]
   role: app
   state: data
   paths: [/directus/uploads]
+  source: assumed
   writers: many
   startup: 8s
 - images: [odoo]
   role: app
   state: data
   paths: [/var/lib/odoo, /bitnami/odoo]
+  source: [odoo/docker]
   writers: many
   hosts: [db]
   startup: 8s
@@ -588,36 +661,43 @@
   role: app
   state: data
   paths: [/config]
+  source: assumed
   startup: 10s
 - images: [nextcloud, owncloud/server]
   role: app
   state: data
   paths: [/var/www/html, /var/www/html/data, /mnt/data]
+  source: [nextcloud/docker]
   writers: many
   startup: 8s
 - images: [vaultwarden/server, bitwardenrs/server]
   role: app
   state: data
   paths: [/data]
+  source: [dani-garcia/vaultwarden]
 - images: [paperless-ngx]
   role: app
   state: data
   paths: [/usr/src/paperless/data, /usr/src/paperless/media]
+  source: assumed
   startup: 20s
 - images: [mattermost-team-edition, mattermost-enterprise-edition]
   role: app
   state: data
   paths: [/mattermost/data, /mattermost/config]
+  source: [mattermost/mattermost]
   startup: 10s
 - images: [matrixdotorg/synapse, element-hq/synapse]
   role: app
   state: data
   paths: [/data]
+  source: assumed
   startup: 8s
 - images: [redmine]
   role: app
   state: data
   paths: [/usr/src/redmine/files, /bitnami/redmine]
+  source: [docker-library/redmine]
   writers: many
   startup: 15s
 - images: [rocket.chat, metabase, superset, chatwoot, mastodon]
@@ -633,37 +713,44 @@
   role: app
   state: data
   paths: [/data, /var/lib/gitea, /bitnami/gitea]
+  source: [go-gitea/gitea for /data]
   startup: 5s
 - images: [gitlab-ce, gitlab-ee]
   role: app
   state: data
   paths: [/var/opt/gitlab, /etc/gitlab]
+  source: assumed
   startup: 180s
 - images: [jenkins, jenkinsci/blueocean]
   role: app
   state: data
   paths: [/var/jenkins_home, /bitnami/jenkins]
+  source: [jenkinsci/docker]
   startup: 30s
 - images: [sonarqube]
   role: app
   state: cache
   paths: [/opt/sonarqube/data]
+  source: [SonarSource/docker-sonarqube]
   writers: one
   startup: 60s
 - images: [nexus3]
   role: app
   state: data
   paths: [/nexus-data]
+  source: [sonatype/docker-nexus3]
   startup: 60s
 - images: [n8n]
   role: app
   state: data
   paths: [/home/node/.n8n]
+  source: [n8n-io/n8n]
   startup: 10s
 - images: [node-red]
   role: app
   state: data
   paths: [/data]
+  source: [node-red/node-red-docker entrypoint.sh]
   startup: 5s
 
 # Docker's samples

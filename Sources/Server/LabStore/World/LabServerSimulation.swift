@@ -61,7 +61,7 @@ package class LabServerSimulation {
     whole.machineDefaults = plan.machineDefaults
     whole.authority = plan.authority
     whole.engine = plan.catalog.engine
-    whole.engine.behavesAsInFormat1 = isFormat1
+    if isFormat1 { whole.engine.behaveAsInFormat1() }
     if plan.firstFormat < 4 { whole.engine.useMinimalImageFiles() }
     if plan.isConfined { StudentLimits.applyEngineLimits(&whole.engine) }
     whole.engine.commands = .docker
