@@ -74,7 +74,7 @@ import Testing
   }
 
   @Test(
-    "an invalid block is refused with its reason",
+    "an invalid block stays text, and a warning gives the reason",
     arguments: [
       ("quiz\nWhy?\n- [x] a", "needs 2 to 26 options"), ("quiz\n- [x] a\n- [ ] b", "no question"),
       ("quiz\nWhy?\n- [ ] a\n- [ ] b", "no option is marked"), ("predict\nWhy?\n- [x] a\n- [x] b", "one right option"),
@@ -84,9 +84,19 @@ import Testing
       ("setup\ndocker ps\n$ true", "begins with a prompt"),
       ("console\n$ true\n```\n```setup\n$ true", "must come before"),
     ])
-  func refusal(block: String, reason: String) {
-    let error = #expect(throws: LabFileError.self) { try LabDocument("```\(block)\n```\n") }
-    #expect(error?.message.includes(reason) == true)
+  func invalidBlockIsText(block: String, reason: String) throws {
+    let document = try LabDocument("```\(block)\n```\n")
+    #expect(document.warnings.count == 1)
+    #expect(document.warnings.first?.message.includes(reason) == true)
+    #expect(document.prose.contains(block.split(separator: "\n").count + 1))
+  }
+
+  @Test("a set-up is text in a file whose other labelled blocks are all text, and runs in a lesson")
+  func setupOfFirstRelease() throws {
+    let old = "```setup\n$ brew install jq\n```\n```hint for Windows users\nUse PowerShell.\n```\n"
+    #expect(try LabDocument(old).commands.isEmpty)
+    #expect(try LabDocument(old).warnings.map(\.line) == [1, 4])
+    #expect(try LabDocument(old + "```predict\nWhy?\n```\n").commands.map(\.isSetup) == [true])
   }
 
   @Test(

@@ -1,35 +1,43 @@
 import ClusterControl
-import Engine
 import OSSupport
 import Shell
 import SimBase
-import YAML
 
 /// Parses a lab file's Markdown: front matter, headings and fenced code blocks.
 ///
 /// Text outside code blocks is prose. The exceptions, in a lab without front matter, are the first heading, which
 /// gives the title, and the lines `nodes: 4` and `engine-version: 29`.
-/// Code blocks of other kinds (`yaml`, `text`) are prose too.
+/// Code blocks of other kinds (`yaml`, `text`) are prose too. So is an invalid `setup`, `predict`, `quiz` or `hint`
+/// block, with a warning, because files for the first release may use these words to label ordinary code blocks.
 struct LabParser {
-  private let lines: [String]
+  let lines: [String]
+  var document: LabDocument
+  var prompts: [(prefix: String, machine: CommandLocation)] = []
   private var at = 0
-  private var document: LabDocument
-  private var prompts: [(prefix: String, machine: CommandLocation)] = []
+  /// The blocks that are text because of what follows them: the reason, by the line of the opening fence.
+  private let textBlocks: [Int: String]
+  private var setupLines: [Int] = []
+  private var invalidBlockLines: [Int] = []
 
   static func parse(_ text: DecodedTextFile) throws(LabFileError) -> LabDocument {
-    var parser = LabParser(text)
+    var parser = LabParser(text, textBlocks: [:])
+    try parser.parseDocument()
+    let textBlocks = parser.findTextBlocks()
+    if textBlocks.isEmpty { return parser.document }
+    parser = LabParser(text, textBlocks: textBlocks)
     try parser.parseDocument()
     return parser.document
   }
 
-  private init(_ text: DecodedTextFile) {
+  private init(_ text: DecodedTextFile, textBlocks: [Int: String]) {
     lines = text.lines.map(\.text)
     document = LabDocument(title: "", nodes: .bare([]), items: [], source: text)
+    self.textBlocks = textBlocks
   }
 
   private mutating func parseDocument() throws(LabFileError) {
-    let hasFrontMatter = lines.first == "---"
-    if hasFrontMatter { try readFrontMatter() }
+    at = try readFrontMatter()
+    let hasFrontMatter = at > 0
     while at < lines.count {
       let line = lines[at]
       if let fence = CodeFence(line) {
@@ -42,35 +50,34 @@ struct LabParser {
         document.sections.append(
           LabSection(title: line.dropFirst(3).trimmed(), line: at + 1, firstItem: document.items.count))
       }
-      if !hasFrontMatter, line.hasPrefix("nodes:") {
-        document.nodes = try parseNodes(line.dropFirst(6).trimmed(), line: at + 1)
-      }
-      if !hasFrontMatter, line.hasPrefix("engine-version:"), let setting = parseKeyValue(line) {
-        try addEngineVersion((at + 1, "*", setting.value))
-      }
+      if !hasFrontMatter { try readSettingLine(at: at) }
       at += 1
       document.prose.append(at)
     }
     try validateCheckNames()
-    try validateQuestionNames()
   }
 
-  private func validateQuestionNames() throws(LabFileError) {
-    var names: Set<String> = []
-    for question in document.questions where !names.insert(question.name).inserted {
-      throw LabFileError(line: question.line, "there are two questions named \(question.name)")
+  /// Returns the blocks that only the whole file shows to be text, each with the reason.
+  private func findTextBlocks() -> [Int: String] {
+    let checkNames = Set(document.checks.map(\.name))
+    var reasons: [Int: String] = [:]
+    for hint in document.hints where !checkNames.contains(hint.exercise) {
+      reasons[hint.line] = "there is no check named \(hint.exercise)"
     }
+    // A file whose other labelled blocks are all text was written before any of these labels had a meaning.
+    let hasLessonBlocks =
+      document.hints.count > reasons.count || document.questions.contains { CodeFence(lines[$0.line - 1]) != nil }
+    guard !hasLessonBlocks, let invalidLine = (invalidBlockLines + reasons.keys).min() else { return reasons }
+    for line in setupLines { reasons[line] = "a set-up runs only once the block at line \(invalidLine) is valid" }
+    return reasons
   }
 
-  /// Verifies that check names are unique, and that every solution and hint names an existing check.
+  /// Verifies that check names are unique, and that every solution names an existing check.
   private func validateCheckNames() throws(LabFileError) {
     var names: [String] = []
     for check in document.checks {
       if names.contains(check.name) { throw LabFileError(line: check.line, "there are two checks named \(check.name)") }
       names.append(check.name)
-    }
-    for hint in document.hints where !names.contains(hint.exercise) {
-      throw LabFileError(line: hint.line, "there is no check named \(hint.exercise)")
     }
     for item in document.items {
       switch item {
@@ -81,156 +88,6 @@ struct LabParser {
       case .command, .file, .check: break
       }
     }
-  }
-
-  // MARK: Front matter
-
-  private static let settings: [String] = [
-    "title", "nodes", "dockerd", "seed", "images", "personas", "prompts", "exercises", "engine-version",
-  ]
-
-  private mutating func readFrontMatter() throws(LabFileError) {
-    var daemonEntries: [SettingEntry] = []
-    var versionEntries: [SettingEntry] = []
-    at = 1
-    while at < lines.count, lines[at] != "---" {
-      let number = at + 1
-      let line = lines[at]
-      at += 1
-      if line.trimmed().isEmpty || line.hasPrefix("#") { continue }
-      guard let (key, value) = parseKeyValue(line) else {
-        throw LabFileError(line: number, "not a `key: value`: \(line)")
-      }
-      var inner: [(key: String, value: String)] = []
-      if value.isEmpty {
-        while at < lines.count, lines[at].hasPrefix(" ") || lines[at].hasPrefix("- ") {
-          let entry = lines[at].trimmed()
-          if entry.hasPrefix("- ") {
-            inner.append((Self.removingQuotes(entry.dropFirst(2).trimmed()), ""))
-          } else if let pair = parseKeyValue(entry) {
-            inner.append(pair)
-          } else {
-            throw LabFileError(line: at + 1, "not a `key: value`: \(entry)")
-          }
-          at += 1
-        }
-      }
-      // A setting without a value is ignored.
-      if value.isEmpty, inner.isEmpty, Self.settings.contains(key) { continue }
-      switch key {
-      case "title": document.title = Self.removingQuotes(value)
-      case "seed":
-        guard let seed = UInt64(value) else { throw LabFileError(line: number, "seed is not a number: \(value)") }
-        document.seed = seed
-      case "nodes":
-        document.nodes = inner.isEmpty ? try parseNodes(value, line: number) : try parseNodes(inner, line: number)
-      case "images":
-        guard value == "strict" || value == "lenient" else {
-          throw LabFileError(line: number, "images must be strict or lenient, not \(value)")
-        }
-        document.hasStrictImages = value == "strict"
-      case "exercises":
-        guard ["independent", "cumulative", "guided"].contains(value) else {
-          throw LabFileError(line: number, "exercises must be guided, independent or cumulative, not \(value)")
-        }
-        document.hasIndependentExercises = value == "independent"
-        document.hasGuidedExercises = value == "guided"
-      case "personas": document.personas = Self.removingQuotes(value)
-      case "dockerd": daemonEntries += inner.map { (number, $0.key, $0.value) }
-      case "engine-version":
-        if value.hasPrefix("{"), value.hasSuffix("}") {
-          inner = value.dropFirst().dropLast().split(separator: ",").map {
-            parseKeyValue($0.trimmed()) ?? (String($0), "")
-          }
-        }
-        versionEntries += inner.isEmpty ? [(number, "*", value)] : inner.map { (number, $0.key, $0.value) }
-      case "prompts":
-        for (prefix, machine) in inner { prompts.append((prefix, machine == "laptop" ? .laptop : .node(machine))) }
-      default:
-        let known = Self.settings.joined(separator: ", ")
-        throw LabFileError(line: number, "no such setting: \(key) (there are \(known))")
-      }
-    }
-    guard at < lines.count else { throw LabFileError(line: 1, "the front matter has no closing ---") }
-    at += 1
-    // The versions depend on the nodes, and the valid flags on the versions, wherever these stand in the file.
-    for entry in versionEntries { try addEngineVersion(entry) }
-    for (line, name, flags) in daemonEntries {
-      let arguments: [String] = DaemonFlags.splitArguments(flags) + document.engineVersions.flags(ofNode: name)
-      do { document.daemons[name] = try DaemonFlags(arguments: arguments) } catch {
-        throw LabFileError(line: line, "dockerd of \(name): \(error.text)")
-      }
-    }
-  }
-
-  private typealias SettingEntry = (line: Int, nodes: String, value: String)
-
-  private mutating func addEngineVersion(_ entry: SettingEntry) throws(LabFileError) {
-    let nodes: NodeSelection? = entry.nodes == "*" ? nil : NodeSelection(entry.nodes)
-    let value: String = Self.removingQuotes(entry.value.prefix { $0 != "#" }.trimmed())
-    do throws(LabError) {
-      document.engineVersions.append(
-        try MachineSetting(.engineVersion, value: value, nodes: nodes, origin: "engine-version"))
-      try nodes?.validate(against: document.nodes.all.map(\.name), origin: "engine-version")
-    } catch { throw LabFileError(line: entry.line, error.description) }
-  }
-
-  /// Parses `key: value`. A quoted key may contain colons.
-  private func parseKeyValue(_ line: String) -> (key: String, value: String)? {
-    if let quote = line.first, quote == "\"" || quote == "'", let end = line.dropFirst().firstIndex(of: quote) {
-      let rest = line[line.index(after: end)...]
-      guard rest.hasPrefix(":") else { return nil }
-      return (String(line[line.index(after: line.startIndex)..<end]), parseScalar(rest.dropFirst().trimmed()))
-    }
-    guard let colon = line.firstIndex(of: ":") else { return nil }
-    return (line[..<colon].trimmed(), parseScalar(line[line.index(after: colon)...].trimmed()))
-  }
-
-  /// Returns the text of a YAML scalar, or an empty string if the scalar is null.
-  private func parseScalar(_ text: String) -> String {
-    YAMLScalar(plain: text) == .null ? "" : Self.removingQuotes(text)
-  }
-
-  static func removingQuotes(_ text: String) -> String {
-    guard text.count > 1, let quote = text.first, quote == "\"" || quote == "'", text.last == quote else { return text }
-    return String(text.dropFirst().dropLast())
-  }
-
-  /// Parses a `nodes:` value: `4`, `[manager, worker01=10.0.0.2]` or `{managers: 1, workers: 3}`.
-  private func parseNodes(_ value: String, line: Int) throws(LabFileError) -> InitialLabNodes {
-    if let count = Int(value) {
-      guard (0...10_000).contains(count) else { throw LabFileError(line: line, "not a number of nodes: \(value)") }
-      return .numberedNodes(count)
-    }
-    let inner = value.dropFirst().dropLast().split(separator: ",").map { $0.trimmed() }
-    if value.hasPrefix("[") && value.hasSuffix("]") { return try parseNodes(inner.map { ($0, "") }, line: line) }
-    if value.hasPrefix("{") && value.hasSuffix("}") {
-      return try parseNodes(inner.map { parseKeyValue($0) ?? ($0, "") }, line: line)
-    }
-    throw LabFileError(line: line, "nodes must be a number, a list of names, or managers and workers, not \(value)")
-  }
-
-  private func parseNodes(_ entries: [(key: String, value: String)], line: Int) throws(LabFileError) -> InitialLabNodes
-  {
-    if entries.contains(where: { $0.key == "managers" || $0.key == "workers" }) {
-      var counts = (managers: 1, workers: 0)
-      for (key, value) in entries {
-        guard let count = Int(value), count >= 0 else {
-          throw LabFileError(line: line, "not a number: \(key): \(value)")
-        }
-        if key == "managers" { counts.managers = count } else { counts.workers = count }
-      }
-      guard counts.managers >= 1, counts.managers.saturatingAdd(counts.workers) <= InputLimits.nodes else {
-        throw LabFileError(line: line, "a swarm has at least 1 manager, and a lab at most \(InputLimits.nodes) nodes.")
-      }
-      return .formed(managers: counts.managers, workers: counts.workers)
-    }
-    return .bare(
-      entries.map { key, value in
-        let parts = key.split(separator: "=", maxSplits: 1).map(String.init)
-        let address = parts.count > 1 ? parts[1] : value
-        return LabNode(name: parts.first ?? key, address: address.isEmpty ? nil : address)
-      })
   }
 
   // MARK: Fences
@@ -249,26 +106,15 @@ struct LabParser {
     let range = start..<at
     at += 1
     let inside = Array(lines[range])
-    if let missing = missingSyntax(of: fence, in: range) {
-      document.prose += first + 1...at
-      let message = "this \(fence.kind) block will be shown as text: it needs \(missing)"
-      document.warnings.append(LabFileError(line: first + 1, message))
-      return
-    }
     switch fence.kind {
     case "console": document.items += parseCommands(in: range).map(RunnableLabItem.command)
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
-    case "setup": try readSetup(in: range, fence: fence, line: first + 1)
-    case "predict", "quiz":
-      let name = fence.argument.isEmpty ? defaultQuestionName : fence.argument
-      let kind: LabQuestion.Kind = fence.kind == "quiz" ? .quiz : .prediction
-      document.questions.append(try LabQuestion(parsing: inside, kind: kind, name: name, line: first + 1))
-      document.questionAndHintLines += range.map { $0 + 1 }
-    case "hint":
-      let text = inside.joinedWithoutOuterBlankLines
-      if text.isEmpty { throw LabFileError(line: first + 1, "this hint has no text") }
-      document.hints.append(ExerciseHint(line: first + 1, exercise: fence.argument, text: text))
-      document.questionAndHintLines += range.map { $0 + 1 }
+    case "setup", "predict", "quiz", "hint":
+      do { try readLessonBlock(fence, in: range) } catch {
+        document.prose += first + 1...at
+        let message = "this \(fence.kind) block will be shown as text: \(error.message)"
+        document.warnings.append(LabFileError(line: error.line, message))
+      }
     case "file":
       document.prose += first + 1...at
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file block needs a path: ```file PATH") }
@@ -288,8 +134,38 @@ struct LabParser {
     }
   }
 
-  /// Returns what a `hint`, `quiz` or `setup` block lacks to be more than text. Such a block is not an error, because
-  /// files for earlier releases may use these words to label ordinary code blocks.
+  /// Reads a `setup`, `predict`, `quiz` or `hint` block. Throws the reason if it is only text.
+  private mutating func readLessonBlock(_ fence: CodeFence, in range: Range<Int>) throws(LabFileError) {
+    let line = range.lowerBound
+    if let reason = textBlocks[line] { throw LabFileError(line: line, reason) }
+    if let missing = missingSyntax(of: fence, in: range) { throw LabFileError(line: line, "it needs \(missing)") }
+    do throws(LabFileError) {
+      switch fence.kind {
+      case "setup": return try readSetup(in: range, fence: fence, line: line)
+      case "hint": try readHint(in: range, fence: fence, line: line)
+      default: try readQuestion(in: range, fence: fence, line: line)
+      }
+    } catch {
+      invalidBlockLines.append(line)
+      throw error
+    }
+    document.questionAndHintLines += range.map { $0 + 1 }
+  }
+
+  private mutating func readHint(in range: Range<Int>, fence: CodeFence, line: Int) throws(LabFileError) {
+    let text = lines[range].joinedWithoutOuterBlankLines
+    if text.isEmpty { throw LabFileError(line: line, "this hint has no text") }
+    document.hints.append(ExerciseHint(line: line, exercise: fence.argument, text: text))
+  }
+
+  private mutating func readQuestion(in range: Range<Int>, fence: CodeFence, line: Int) throws(LabFileError) {
+    let name = fence.argument.isEmpty ? defaultQuestionName : fence.argument
+    if hasQuestion(named: name) { throw LabFileError(line: line, "there are two questions named \(name)") }
+    let kind: LabQuestion.Kind = fence.kind == "quiz" ? .quiz : .prediction
+    document.questions.append(try LabQuestion(parsing: Array(lines[range]), kind: kind, name: name, line: line))
+  }
+
+  /// Returns what a `hint`, `quiz` or `setup` block lacks to be more than text.
   private func missingSyntax(of fence: CodeFence, in range: Range<Int>) -> String? {
     switch fence.kind {
     case "hint" where fence.argument.isEmpty: "the name of its check, as in ```hint NAME"
@@ -312,11 +188,14 @@ struct LabParser {
     guard let first = commands.first, first.line - 1 <= firstText ?? .max else {
       throw LabFileError(line: line, "a setup block begins with a prompt and a command, such as `$ docker ps`")
     }
+    setupLines.append(line)
     for var command in commands {
       command.isSetup = true
       document.items.append(.command(command))
     }
   }
+
+  private func hasQuestion(named name: String) -> Bool { document.questions.contains { $0.name == name } }
 
   private var defaultQuestionName: String { "question-\(document.questions.count + 1)" }
 
@@ -330,7 +209,7 @@ struct LabParser {
     else { return false }
     let paragraph = lines[at...].prefix { !endsParagraph($0) }
     let text = ([lines[at].dropFirst(label.count).trimmed()] + paragraph.dropFirst()).joinedWithoutOuterBlankLines
-    if text.isEmpty { return false }
+    if text.isEmpty || hasQuestion(named: defaultQuestionName) { return false }
     document.questions.append(LabQuestion(line: at + 1, kind: .prediction, name: defaultQuestionName, text: text))
     document.questionAndHintLines += paragraph.indices.map { $0 + 1 }
     at = paragraph.endIndex

@@ -39,7 +39,7 @@ struct PostReader {
     var unusedKeys: [String] = []
     for line in lines where line.first?.isLetter == true {
       let key = String(line.prefix { $0 != ":" })
-      let value = LabParser.removingQuotes(line.dropFirst(key.count + 1).trimmed())
+      let value = FrontMatterSetting.removingQuotes(line.dropFirst(key.count + 1).trimmed())
       switch (key, Int(value)) {
       case ("layout", _): break
       case ("title", _): lesson.title = value
