@@ -76,9 +76,25 @@ import Testing
       of: """
         start; enter Ada; work; stop
         rm $L/formed; change s/confined/confinee/ $L/lab.json; start; whose; grep -c confined $L/lab.json; stop
-        rm $L/book; start; told 'its lesson'; test -s $L/book; whose
+        rm $L/book $L/book.copy; start; told 'its lesson'; test -s $L/book; whose
         """)
     #expect(found == ["used", "1", "its lesson", "used"])
+  }
+
+  @Test("the student and the teacher bring back a replaced lab after a restart, and three are kept")
+  func bringsBackReplacedLab() throws {
+    let found = try lines(
+      of: """
+        teach() { ask "$(field teacherURL <links)$1" "${@:2}"; }
+        ids() { grep -oE '"id":[0-9]+' | cut -d: -f2; }
+        start; enter Ada; work; visit lesson -d '{}' >&2; stop; start
+        visit lesson -d "{\\"replaced\\":$(visit about | ids)}" >&2; whose
+        teach bring-back -d "{\\"student\\":1,\\"replaced\\":$(teach replaced/1 | ids)}" >&2; whose
+        visit lesson -d '{"replaced":7}' | grep -o 'no longer kept'
+        for _ in 1 2 3; do teach reset -d '{"student":1}' >&2; done; ls $C/labs/.replaced/student1 | grep -c .
+        teach remove -d '{"student":1}' >&2; test ! -e $C/labs/.replaced
+        """)
+    #expect(found == ["used", "fresh", "no longer kept", "3"])
   }
 
   @Test("data loss is reported to the student and the teacher until the lesson is restarted") func losses() throws {

@@ -27,7 +27,12 @@ final class Classroom {
     self.folder = folder
     self.catalog = catalog
     self.loop = loop
-    for student in record.students { registerStudentLab(student) }
+    for student in record.students {
+      let lab = registerStudentLab(student).folder
+      do {
+        try StudentResults.updateStoredResults(in: lab) { $0.identifyQuestions(in: lessons.map(\.lesson), of: lab) }
+      } catch { CurrentProcess.log("\(error)") }
+    }
   }
 
   /// Modifies the classroom's stored settings and student list. The change takes effect only after it has been written

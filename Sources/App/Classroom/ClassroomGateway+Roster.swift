@@ -22,8 +22,17 @@ extension ClassroomGateway {
       "announcement": record.announcement?.json ?? .null,
     ]
     send(.secureResponseHead(contentType: "application/json"), to: client) {
-      let report = ClassroomProgressReport(record, in: folder)
+      var report = ClassroomProgressReport(record, in: folder)
       let versionsByName = Dictionary(grouping: lessons, by: \.lesson.name)
+      let results = report.rows.map(\.results)
+      let namesInUse = Set(results.map(\.lesson) + [assignedName])
+      var summaries: [JSON] = []
+      for lesson in lessons.map(\.lesson) where namesInUse.contains(lesson.name) {
+        let translation = versionsByName[lesson.name]?.first { $0.lesson.isKorean != lesson.isKorean }
+        let matcher = AnswerMatcher(lesson, translation: translation?.lesson)
+        summaries.append(LessonSummary(lesson, results: results, matcher: matcher).json)
+        report.matchAnswers(to: lesson, using: matcher)
+      }
       let students = report.json { student, results in
         let commands = StudentCommandLog(of: folder.labFolder(ofStudent: student.number)).commands
         let activity = StudentActivity(
@@ -33,11 +42,6 @@ extension ClassroomGateway {
         return .merging(["lab": .string("../../lab/\(student.key)/")], activity.json)
       } startFailure: { student in
         startFailures[student.number]
-      }
-      let results = report.rows.map(\.results)
-      let namesInUse = Set(results.map(\.lesson) + [assignedName])
-      let summaries = lessons.map(\.lesson).filter { namesInUse.contains($0.name) }.map {
-        LessonSummary($0, results: results).json
       }
       return JSON.merging(students, ofClass, ["summaries": .array(summaries)]).text + "\n"
     }

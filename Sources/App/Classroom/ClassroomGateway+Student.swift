@@ -24,6 +24,7 @@ extension ClassroomGateway {
       client.respond(json: [
         "lessons": .array(classroom.lessons.map(\.json)), "student": .string(lab.student.name),
         "sites": .string("../../site/\(lab.student.siteKey)/"),
+        "replaced": ReplacedLabs(of: lab.folder).json,
         "problem": StudentResults(of: lab.folder).problemMessagesJSON(including: lab.startFailure),
       ])
     case ("GET", "class"): client.respond(json: classState(for: lab))
@@ -62,6 +63,7 @@ extension ClassroomGateway {
     if !lab.renewalLimit.tryConsume() {
       throw ClassroomRequestError(429, "This lab was reset too often. Try again in 20 seconds.")
     }
+    if !body["replaced"].isNull { return try lab.bringBackReplacedLab(withID: body["replaced"]) }
     let isLanguageChoice = !body["id"].isNull && classroom.translation(of: lesson) != nil
     return lab.recreate(for: lesson, section: section, isLanguageChoice: isLanguageChoice)
   }

@@ -21,6 +21,12 @@ extension ClassroomGateway {
     case ("GET", "results.csv"): sendResultsCSV(to: client)
     case ("GET", _) where path.hasPrefix("commands/"):
       sendLastCommands(of: try lab(ofStudent: Int64(path.dropFirst("commands/".count))), to: client)
+    case ("GET", _) where path.hasPrefix("replaced/"):
+      let lab = try lab(ofStudent: Int64(path.dropFirst("replaced/".count)))
+      client.respond(json: ["replaced": ReplacedLabs(of: lab.folder).json])
+    case ("POST", "bring-back"):
+      let lab = try requestedLab(in: request)
+      client.respondWhenFinished(with: try lab.bringBackReplacedLab(withID: request.object["replaced"]))
     case ("POST", "message"):
       guard let text = try request.object["text"].string else {
         throw ClassroomRequestError(400, "send `text`; an empty one withdraws the message")
@@ -76,11 +82,16 @@ extension ClassroomGateway {
       if lesson.lesson.name != assigned.lesson.name {
         return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "is in another lesson"))
       }
-      // A lab whose position is unknown keeps its work.
-      if onlyBehind, StudentResults(of: lab.folder).sectionNumber(in: versions) ?? section >= section {
-        return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "has reached this section already"))
+      guard onlyBehind else { return lab.recreate(for: lesson, section: section) }
+      let isBehind = classroom.loop.runOnSeparateThread { [folder = lab.folder] in
+        // A lab whose position is unknown keeps its work.
+        let shown = StudentResults(of: folder).sectionNumber(in: versions) ?? section
+        return shown < section && !lesson.lesson.mayHaveReachedSection(section, in: folder)
       }
-      return lab.recreate(for: lesson, section: section)
+      return isBehind.assumeIsolated().flatMap { isBehind in
+        if isBehind { return lab.recreate(for: lesson, section: section) }
+        return classroom.loop.makeFailedFuture(ClassroomRequestError(409, "has reached this section already"))
+      }.nonisolated()
     }
   }
 

@@ -5,7 +5,7 @@ import OSSupport
 
 /// A report of the students' progress. It is read from the files, so it needs no running server.
 package struct ClassroomProgressReport: Sendable {
-  package let rows: [(student: PersistedClassroomState.Student, results: StudentResults)]
+  package private(set) var rows: [(student: PersistedClassroomState.Student, results: StudentResults)]
   private let record: PersistedClassroomState
   private let folder: ClassroomFolder
 
@@ -13,6 +13,13 @@ package struct ClassroomProgressReport: Sendable {
     self.record = record
     self.folder = folder
     rows = record.students.map { ($0, StudentResults(of: folder.labFolder(ofStudent: $0.number))) }
+  }
+
+  /// Gives the answers of the students who are in a lesson the present names of their questions.
+  mutating func matchAnswers(to lesson: Lesson, using matcher: AnswerMatcher) {
+    for index in rows.indices where rows[index].results.lessonID == lesson.id {
+      rows[index].results = rows[index].results.matchingAnswers(toLesson: lesson.name, using: matcher)
+    }
   }
 
   /// One line for each lost or damaged file, for the teacher's terminal.

@@ -9,11 +9,11 @@ struct LessonSummary {
   private let exercises: [StudentResults.ExerciseResult]
   private let answers: [StudentAnswer]
 
-  init(_ lesson: Lesson, results: [StudentResults]) {
+  init(_ lesson: Lesson, results: [StudentResults], matcher: AnswerMatcher) {
     let name = lesson.name
     self.lesson = lesson
     exercises = results.flatMap(\.exercises).filter { $0.lesson == name }
-    answers = results.flatMap(\.answers).filter { $0.lesson == name }
+    answers = results.flatMap { matcher.match($0.answers) }
   }
 
   var json: JSON {

@@ -1,3 +1,4 @@
+import EngineTypes
 import HTTP
 import LabClient
 import LabStore
@@ -109,8 +110,7 @@ final class StudentLab {
   func recreate(for lesson: ClassroomLesson, section: Int? = nil, isLanguageChoice: Bool = false) -> EventLoopFuture<
     Void
   > {
-    // Kill the server even if it is still starting, since that would delay this job.
-    folder.signalServer(SIGKILL)
+    killServerIfStarting()
     return enqueueBlockingOperation { folder in
       try Self.createLab(folder, for: lesson, section: section) { results in
         if isLanguageChoice { results.recordLanguageChoice(lesson.lesson) }
@@ -118,12 +118,32 @@ final class StudentLab {
     }
   }
 
-  /// Removes the lab and the student's results.
+  /// Replaces the student's lab with one of its `ReplacedLabs`. `id` is the value in the request.
+  func bringBackReplacedLab(withID id: JSON) throws(ClassroomRequestError) -> EventLoopFuture<Void> {
+    guard let id = id.int, let replaced = try? ReplacedLabs(of: folder).folder(withID: id) else {
+      throw ClassroomRequestError(400, "That lab is no longer kept. Load the page again.")
+    }
+    guard (try? replaced.readConfiguration())?.isConfined == true, !Self.isOverDiskLimit(replaced) else {
+      throw ClassroomRequestError(409, "That lab cannot start: it is damaged or too large.")
+    }
+    killServerIfStarting()
+    return enqueueBlockingOperation { folder in
+      try folder.bringBackReplacedLab(withID: id) {
+        try StudentResults.updateStoredResults(in: folder) { $0.resumeLesson(in: folder) }
+      }
+    }
+  }
+
+  /// A server that is still starting would delay the next job. One that runs is left to save its lab.
+  private func killServerIfStarting() { if !folder.isRunning { folder.signalServer(SIGKILL) } }
+
+  /// Removes the lab, those that it has replaced, and the student's results.
   func deleteLabAndResults() -> EventLoopFuture<Void> {
     folder.signalServer(SIGKILL)
     defer { isRemoved = true }
     return enqueueBlockingOperation { folder in
       _ = try folder.stopAndRemove()
+      try ReplacedLabs(of: folder).removeAll()
       try StudentResults.removeStoredResults(in: folder)
     }
   }

@@ -34,10 +34,15 @@ struct StudentLabRepairer {
   /// Checks and repairs the lab, whose lock the caller must hold. Throws if the lab must not be started.
   func validateAndRepairLab() throws {
     try repairLabConfigurationFile()
+    let repair = try StoredLesson.repair(in: folder)
     if Lesson(of: folder) == nil {
       try lesson.lesson.save(in: folder)
       logAndStoreRepairNotice(
         "The lab's copy of its lesson was damaged or missing, and has been replaced by \(lesson.lesson.id).")
+    } else if let repair, repair.isLossy {
+      logAndStoreRepairNotice(repair.notice)
+    } else if let repair {
+      CurrentProcess.log("\(folder.name): \(repair.notice)")
     }
     let wasUsed = Files.exists(folder.progressPath) || !StudentResults(of: folder).lastCommand.isEmpty
     if wasUsed, !ProgressFileChecksum.isIntact(in: folder) {

@@ -23,6 +23,7 @@ package final class DashboardServer: HTTPService {
   private let feed: DashboardEventStream
   private let past: TimelineHistoryEndpoint
   private let lessonPath: String
+  private let replacedLabs: ReplacedLabs
   private var relays: [TerminalRelay] = []
   private let renewal: LessonRestartHandler
 
@@ -40,6 +41,7 @@ package final class DashboardServer: HTTPService {
     feed = DashboardEventStream(server)
     past = TimelineHistoryEndpoint(folder: folder.path, loop: server.loop)
     lessonPath = folder.lessonPath
+    replacedLabs = ReplacedLabs(of: folder)
     let endpoint = ListenerAccessPolicy(node: nil, pages: CrossSiteRequestFilter(nodes: []), folder: folder.path)
     let service = NIOLoopBound(self, eventLoop: server.loop)
     // No half-closure: a browser that closes its side has disconnected, and its request is cancelled.
@@ -81,7 +83,7 @@ package final class DashboardServer: HTTPService {
       let lessons = BuiltInLabs.lessons.map {
         ["id": .string($0), "title": .string(BuiltInLabs.title(of: $0))] as JSON
       }
-      connection.respond(json: ["lessons": .array(lessons), "canRecreate": .bool(canRenew)])
+      connection.respond(json: ["lessons": .array(lessons), "canRecreate": .bool(canRenew), "replaced": replacedLabs.json])
     case ("POST", "/lesson") where canRenew: renewal.startRestart(for: request, from: connection)
     case ("POST", "/lesson"):
       connection.sendErrorAndClose(

@@ -14,7 +14,7 @@ final class LessonRestartHandler {
   init(loop: any EventLoop) { self.loop = loop }
 
   /// Starts replacing the lab. The request may have the `id` of a built-in lesson, or the target of a `link` in the
-  /// current lesson, and the 1-based `section` at which the new lab should be.
+  /// current lesson, and the 1-based `section` at which the new lab should be. Or it has the ID of a `replaced` lab.
   func startRestart(for request: EngineRequest, from connection: HTTPConnection) {
     guard let arguments = (try? JSON.parse(request.body)).flatMap(Self.makeArguments) else {
       return connection.sendErrorAndClose(
@@ -42,6 +42,7 @@ final class LessonRestartHandler {
   private static func makeArguments(for body: JSON) -> [String]? {
     guard body.fields != nil else { return nil }
     var arguments = ["renew"]
+    if !body["replaced"].isNull { return body["replaced"].int.map { arguments + ["--replaced=\($0)"] } }
     if !body["id"].isNull {
       guard let id = body["id"].string, BuiltInLabs.lessons.contains(id) else { return nil }
       arguments.append(id)

@@ -14,7 +14,7 @@ extension LabFolder {
   private static let stopTimeout = Duration.seconds(30)
   /// How long to wait for the server to exit when its lab is being removed. The timeout is short because the server
   /// does not need to save anything.
-  private static let removeTimeout = Duration.seconds(5)
+  package static let removeTimeout = Duration.seconds(5)
 
   /// Stops the lab's process, whatever its status, and keeps the lab's files.
   public func stop() throws(LabError) {
@@ -41,7 +41,7 @@ extension LabFolder {
   }
 
   /// Sends SIGTERM to the lock's holder and waits for the lock to be released. Sends SIGKILL after the timeout.
-  private func terminateLockHolder(timeout: Duration) throws(LabError) {
+  package func terminateLockHolder(timeout: Duration) throws(LabError) {
     let pollLimit = Int(timeout.milliseconds / 10)
     var signalled: Int32?
     var polls = 0

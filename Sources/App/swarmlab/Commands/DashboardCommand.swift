@@ -20,6 +20,7 @@ struct DashboardCommand: ParsableCommand {
   func run() throws {
     let folder = try lab.existingLabFolder()
     let address = try DashboardCommand.fetchDashboardURL(of: folder)
+    LessonLabNameOption.repairStoredLesson(in: folder)
     if let lesson = try file.map(LabFileLoader.readLesson) {
       try lesson.save(in: folder)
       try LiveLabSession.prepareLab(folder, for: lesson)

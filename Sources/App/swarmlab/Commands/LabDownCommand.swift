@@ -17,7 +17,7 @@ struct LabDownCommand: ParsableCommand {
   func run() throws {
     let folder = try lab.labFolder().isAbandonedCopy ? lab.labFolder() : lab.existingLabFolder()
     let engine = (try? folder.readConfiguration())?.realEngine
-    let remainders = try folder.stopAndRemove()
+    let remainders = try folder.stopAndRemove() + ReplacedLabs(of: folder).removeAll()
     do { try folder.contexts.removeAllOwnedContexts() } catch {
       CommandLineIO.writeError(
         "swarmlab: the lab's Docker contexts stay: \(error.message). Use `docker context rm -f`.")

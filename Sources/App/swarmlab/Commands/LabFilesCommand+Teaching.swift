@@ -99,7 +99,7 @@ extension LabFilesCommand {
       usage: "swarmlab lab goto [--name <lab>] [--fresh] [<file>] <step>", discussion: "Example:\n  swarmlab lab goto 3"
     )
     @OptionGroup var lab: LessonLabNameOption
-    @Flag(help: "Recreate the lab first. All its data is lost.") var fresh = false
+    @Flag(help: "Recreate the lab first. The old one is kept.") var fresh = false
     @Argument(
       help:
         "The lab file, unless the lab has one already, and then a section's number or heading, an exercise, or `end`.")
@@ -142,11 +142,20 @@ struct LessonLabNameOption: ParsableArguments {
 
   /// Reads the named lab file or, if `file` is nil, the lesson that is stored in the lab's folder.
   static func loadLesson(_ file: String?, of folder: LabFolder) throws -> Lesson {
+    repairStoredLesson(in: folder)
     if let lesson = try file.map(LabFileLoader.readLesson) ?? Lesson(of: folder.folders.existingLab(named: folder.name))
     {
       return lesson
     }
-    throw LabError.malformed("lab \(folder.name) has no lab file yet: name one. `swarmlab lab ls` lists some.")
+    let lack = Files.exists(folder.lessonPath) ? "has lost its lab file" : "has no lab file yet"
+    throw LabError.malformed("lab \(folder.name) \(lack): name one. `swarmlab lab ls` lists some.")
+  }
+
+  /// Repairs the lab's copy of its lesson if that is damaged, and tells the user.
+  static func repairStoredLesson(in folder: LabFolder) {
+    do {
+      if let notice = try StoredLesson.repair(in: folder)?.notice { CommandLineIO.writeError(notice) }
+    } catch { CommandLineIO.writeError("swarmlab: the lab's lesson could not be checked or repaired: \(error)") }
   }
 
   /// Checks that the running lab is suitable for the lesson, stores the lesson in the lab's folder, runs its set-up,

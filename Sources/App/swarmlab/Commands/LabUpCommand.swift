@@ -157,6 +157,7 @@ struct LabUpCommand: ParsableCommand {
       do throws(RealEngineError) { try plan.realEngine?.checkCompatibility() } catch {
         throw LabError.refused("\(error).")
       }
+      if !isNew { LessonLabNameOption.repairStoredLesson(in: folder) }
       try lessonFile?.save(in: folder)
       try source?.write(folder, plan)
       if foreground {

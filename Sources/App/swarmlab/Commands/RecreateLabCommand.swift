@@ -19,15 +19,22 @@ struct RecreateLabCommand: ParsableCommand {
   @Argument var lesson: String?
   @Option var link: String?
   @Option var section: Int?
+  @Option var replaced: Int64?
 
   func run() throws {
     // The server reads this process's standard error, and is stopped during the command.
     signal(SIGPIPE, SIG_IGN)
     let folder = try LabFolder.fromCurrentDirectory()
-    var lesson = try LessonLabNameOption.loadLesson(lesson, of: folder)
-    if let link { lesson = try lesson.linkedLesson(at: link) }
     setenv("SWARMLAB_HOME", folder.folders.state, 1)
     chdir(folder.folders.state)
+    if let replaced {
+      let page = try? Files.read(folder.dashboardPath)
+      return try folder.bringBackReplacedLab(withID: replaced) {
+        if let page { try Files.write(page, to: folder.dashboardPath) }
+      }
+    }
+    var lesson = try LessonLabNameOption.loadLesson(lesson, of: folder)
+    if let link { lesson = try lesson.linkedLesson(at: link) }
     try RecreateLabCommand.recreateLab(folder, for: lesson, section: section)
   }
 

@@ -21,14 +21,14 @@ extension DashboardLesson {
     guard text.unicodeScalars.count <= Self.maximumAnswerLength else {
       throw .malformed("An answer has at most \(Self.maximumAnswerLength) characters.")
     }
-    var answer = LessonResponses.Answer(choices: choices, text: text.printable)
+    let matcher = AnswerMatcher(lesson, translation: lesson.translation)
+    var answer = matcher.identifyingQuestion(
+      of: StudentAnswer(lesson: lesson.name, question: question.name, choices: choices, text: text))
     try LessonResponses.update(to: lesson, in: folder) { responses in
-      answer = responses.answers[question.name] ?? answer
-      responses.answers[question.name] = answer
+      responses.add(answer, using: matcher)
+      answer = responses.givenAnswer(to: question.name) ?? answer
     }
-    session.updateStudentResults {
-      $0.recordAnswer(question: question.name, choices: answer.choices, text: answer.text)
-    }
+    session.updateStudentResults { $0.recordAnswer(answer, using: matcher) }
   }
 
   /// Reveals the answered predictions whose block ends with a command on one of these lines.
@@ -40,9 +40,11 @@ extension DashboardLesson {
       }
       return finishedLines.contains(last.line)
     }
-    let names = tested.map(\.name)
-    if responses.testedPredictions.isSuperset(of: names) { return }
-    do { try LessonResponses.update(to: lesson, in: folder) { $0.testedPredictions.formUnion(names) } } catch {
+    let names = tested.map(\.name).filter { responses.answers[$0]?.isTested == false }
+    if names.isEmpty { return }
+    do {
+      try LessonResponses.update(to: lesson, in: folder) { for name in names { $0.markAsTested(name) } }
+    } catch {
       server.sendError(error.description)
     }
   }
@@ -50,7 +52,7 @@ extension DashboardLesson {
   /// Returns the student's answer, with its `outcome` once that may be shown. Returns nil if there is no answer.
   func describeAnswer(to question: LabQuestion, of lesson: Lesson) -> JSON? {
     guard let answer = responses.answers[question.name] else { return nil }
-    let isRevealed = responses.testedPredictions.contains(question.name) || lesson.block(testing: question) == nil
+    let isRevealed = answer.isTested || lesson.block(testing: question) == nil
     let outcome: JSON = [
       "correct": .integers(question.options.indices.filter { question.options[$0].isCorrect }),
       "explanation": .string(question.explanation),

@@ -156,12 +156,21 @@ final class DashboardLesson {
     // Queued blocks are known by their lines, so the text must stay as it is until they have run.
     if jobs.allSatisfy(\.isPreparation) {
       fileStamps = stamps
+      reportDamagedLesson()
       if let stored = Lesson(of: folder) {
         let lesson = prefersKorean == !stored.isKorean ? stored.translation ?? stored : stored
         if lesson != session.lesson { show(lesson) }
       }
     }
     if let lesson = session.lesson { responses = LessonResponses(to: lesson, in: folder) }
+  }
+
+  private func reportDamagedLesson() {
+    do {
+      guard let (notice, isLossy) = try StoredLesson.repair(in: folder) else { return }
+      server.sendError(notice)
+      if isLossy { session.updateStudentResults { $0.add(notice: notice) } }
+    } catch { server.sendError(error.description) }
   }
 
   private func show(_ lesson: Lesson) {

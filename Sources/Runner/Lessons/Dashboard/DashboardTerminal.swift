@@ -223,7 +223,8 @@ final class DashboardTerminal {
       if let command, pane == 0, command.machine == promptSession.machine {
         return runLessonCommand(command, script: script, timeout: nil)
       }
-      let (output, status) = promptSession.runScript(script, timeout: nil)
+      let run = { self.promptSession.runScript(script, timeout: nil) }
+      let (output, status) = command == nil ? session.completeStepsByEffect(of: script, run: run) : run()
       session.saveProgress(completing: command.flatMap { $0.acceptsExit(with: status) ? .command($0) : nil })
       return CommandResult(output: output, status: status, lessonCommand: command)
     }

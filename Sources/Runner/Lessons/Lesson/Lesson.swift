@@ -53,45 +53,24 @@ package struct Lesson: Equatable, Sendable {
 
   /// Loads a lab's current lesson from its file, or from the lab's stored copy if the file is missing or invalid.
   package init?(of folder: LabFolder) {
-    guard let stored = try? JSON.parse(Files.read(folder.lessonPath)), let path = stored["path"].string else {
-      return nil
-    }
+    let stored = StoredLesson(of: folder)
+    guard let path = stored.path else { return nil }
     let isAtHand = path.hasPrefix("/") && FileChangeFingerprint(path) != nil
     let present = isAtHand ? try? LabDocument(DecodedTextFile(Files.read(path))) : nil
-    guard let document = present ?? Self.parseStoredDocument(in: stored, at: path) else { return nil }
+    guard let document = present ?? stored.lesson?.document else { return nil }
     self.init(document, at: path)
-  }
-
-  /// Parses the copy of the lesson that is stored in the lab's folder, or returns nil if the copy is corrupt. Copies
-  /// written by earlier swarmlab versions, or restored from a saved lab, have no checksum to verify.
-  private static func parseStoredDocument(in storedJSON: JSON, at path: String) -> LabDocument? {
-    guard let text = storedJSON["text"].string else { return nil }
-    if let stored = storedJSON["checksum"].string, stored != checksum(of: text, at: path) { return nil }
-    return try? LabDocument(text)
-  }
-
-  private static func checksum(of text: String, at path: String) -> String {
-    String(FNV.hash(path + "\0" + text), radix: 16)
   }
 
   /// Stores this lesson as the lab's current lesson. The student's responses stay if it is the same lesson, in either
   /// language.
   package func save(in folder: LabFolder) throws(LabError) {
-    try write(with: LessonResponses(to: self, in: folder), to: folder)
+    let lock = try StoredLesson.lock(folder)
+    defer { withExtendedLifetime(lock) {} }
+    try StoredLesson.write(self, with: LessonResponses(to: self, in: folder), to: folder)
   }
 
-  func write(with responses: LessonResponses, to folder: LabFolder) throws(LabError) {
-    let text = document.source.text
-    var fields = [
-      JSON.Field("path", .string(path)), JSON.Field("text", .string(text)),
-      JSON.Field("checksum", .string(Self.checksum(of: text, at: path))),
-    ]
-    if responses != LessonResponses() { fields.append(JSON.Field("responses", responses.json)) }
-    try Files.write(Array(JSON.object(fields).text.utf8), to: folder.lessonPath)
-  }
-
-  /// Creates a new lab for this lesson, replacing any existing one, and runs the set-up. `prepare` runs after the old
-  /// lab is removed.
+  /// Creates a new lab for this lesson, and runs the set-up. An existing lab moves among the `ReplacedLabs`, and
+  /// `prepare` runs after that.
   ///
   /// With a 1-based `section`, the lesson runs up to that section, and the student's responses are kept. Returns a
   /// message if the lab runs, but one of the lesson's commands has failed.
@@ -101,13 +80,10 @@ package struct Lesson: Equatable, Sendable {
   ) throws -> String? {
     if let section { _ = try self.section(numbered: section) }
     let responses = section == nil ? LessonResponses() : LessonResponses(to: self, in: folder)
-    _ = try folder.stopAndRemove()
     do {
-      guard let hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock()) else {
-        throw LabError.alreadyRunning(folder.name, pid: folder.holder?.pid)
-      }
+      let hold = try folder.replace()
       try folder.create(plan)
-      try write(with: responses, to: folder)
+      try StoredLesson.write(self, with: responses, to: folder)
       try prepare()
       try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: CurrentProcess.log)
     }

@@ -11,7 +11,8 @@ extension LiveLabSession {
     do {
       try StudentResults.updateStoredResults(in: backend.folder) {
         $0.activeAt = SystemTimeSource.system.date().unixNanoseconds / 1_000_000_000
-        $0.section = currentSection?.title ?? ""
+        // After an edit of the lesson's commands the position is unknown, and not the beginning.
+        if mismatch == nil { $0.section = currentSection?.title ?? "" }
         change(&$0)
       }
     } catch { CurrentProcess.log("the results could not be stored: \(error)") }

@@ -85,7 +85,7 @@ package struct StudentResults: Equatable, Sendable {
     failingExercise = stored["failingExercise"].string ?? ""
     activeAt = stored["activeAt"].int
     prefersKorean = stored["prefersKorean"].bool
-    answers = (stored["answers"].array ?? []).map(StudentAnswer.init(json:))
+    answers = (stored["answers"].array ?? []).map { StudentAnswer(json: $0) }
     exercises = (stored["exercises"].array ?? []).map {
       ExerciseResult(
         lesson: $0["lesson"].string ?? "", name: $0["name"].string ?? "", isPassed: $0["result"] == "passed",
@@ -107,10 +107,12 @@ package struct StudentResults: Equatable, Sendable {
 
   private var stored: JSON {
     let own = [JSON.Field("incomplete", .bool(isIncomplete)), JSON.Field("notices", .stringArray(notices))]
-    return .object((json.fields ?? []) + own)
+    return .object((encode(answers: answers.map(\.storedJSON)).fields ?? []) + own)
   }
 
-  package var json: JSON {
+  package var json: JSON { encode(answers: answers.map(\.json)) }
+
+  private func encode(answers: [JSON]) -> JSON {
     let exercises = exercises.map { exercise -> JSON in
       [
         "lesson": .string(exercise.lesson), "name": .string(exercise.name), "result": .string(exercise.result),
@@ -122,7 +124,7 @@ package struct StudentResults: Equatable, Sendable {
       "lessonID": .string(lessonID), "lesson": .string(lesson), "section": .string(section),
       "lastCommand": .string(lastCommand), "failingExercise": .string(failingExercise),
       "activeAt": activeAt.map(JSON.int) ?? .null, "exercises": .array(exercises),
-      "answers": .array(answers.map(\.json)), "prefersKorean": prefersKorean.map(JSON.bool) ?? .null,
+      "answers": .array(answers), "prefersKorean": prefersKorean.map(JSON.bool) ?? .null,
     ]
   }
 
@@ -184,10 +186,34 @@ package struct StudentResults: Equatable, Sendable {
     prefersKorean = lesson.isKorean
   }
 
+  /// Records that a replaced lab has come back, with its lesson and its progress.
+  package mutating func resumeLesson(in folder: LabFolder) {
+    guard let lesson = Lesson(of: folder) else { return }
+    beginLesson(lesson)
+    let number = LessonPosition(of: folder, in: lesson)?.sectionNumber ?? 1
+    section = lesson.document.sections.dropFirst(number - 1).first?.title ?? ""
+  }
+
   /// Records the answer to a prediction or quiz, unless the student has answered it before.
-  mutating func recordAnswer(question: String, choices: [Int], text: String) {
-    if answers.contains(where: { $0.lesson == lesson && $0.question == question }) { return }
-    answers.append(StudentAnswer(lesson: lesson, question: question, choices: choices, text: text))
+  mutating func recordAnswer(_ answer: StudentAnswer, using matcher: AnswerMatcher) {
+    if matcher.match(answers + [answer]).count > matcher.match(answers).count { answers.append(answer) }
+  }
+
+  /// Ties the answers that earlier releases stored to their questions, before an edit can rename those. The text that
+  /// the lab has stored is nearest to what the student saw.
+  package mutating func identifyQuestions(in lessons: [Lesson], of folder: LabFolder) {
+    let names = Set(answers.filter { $0.asked == nil }.map(\.lesson))
+    if names.isEmpty { return }
+    for lesson in [StoredLesson(of: folder).lesson].compactMap({ $0 }) + lessons where names.contains(lesson.name) {
+      answers = answers.map(AnswerMatcher(lesson).identifyingQuestion)
+    }
+  }
+
+  /// Returns the results with the answers to a lesson under the present names of their questions.
+  package func matchingAnswers(toLesson name: String, using matcher: AnswerMatcher) -> StudentResults {
+    var results = self
+    results.answers = answers.filter { $0.lesson != name } + matcher.match(answers)
+    return results
   }
 
   /// Records that the student has revealed the first `count` hints of an exercise.

@@ -47,8 +47,8 @@ addKorean({
   'Bring my lab to this step': '내 랩을 이 단계로',
   'Bring your lab to “{title}”?': '랩을 “{title}” 단계로 옮길까요?',
   'Rebuild my lab': '랩 다시 만들기',
-  'A new lab, as the text expects it here. Your own services and files are lost; your answers stay.':
-    '이 단계에 맞는 새 랩을 만듭니다. 직접 만든 서비스와 파일은 사라지고, 답은 남습니다.',
+  'A new lab, as the text expects it here. Your answers stay. Under Lessons, you can bring the old lab back.':
+    '이 단계에 맞는 새 랩을 만듭니다. 답은 남습니다. 이전 랩은 레슨 목록에서 되돌릴 수 있습니다.',
   'Keep my work': '내 작업 유지',
   'Runs the missing blocks and solutions in this lab. What you have changed or broken stays so.':
     '빠진 블록과 풀이를 이 랩에서 실행합니다. 바꾸거나 고장 낸 것은 그대로 남습니다.',
@@ -78,7 +78,12 @@ addKorean({
   'Open a file…': '파일 열기…',
   'Close': '닫기',
   'Starting a lesson recreates the lab.': '레슨을 시작하면 랩을 새로 만듭니다.',
-  "This lab's services and files will be lost.": '이 랩의 서비스와 파일은 사라집니다.',
+  'A new lab replaces this one. Under Lessons, you can bring back the last three, except those with real containers.':
+    '이 랩을 새 랩으로 바꿉니다. 최근 세 개는 레슨 목록에서 되돌릴 수 있습니다(실제 컨테이너를 쓰는 랩 제외).',
+  'Bring back a lab': '이전 랩 되돌리기',
+  'Which replaced lab should come back?': '어느 랩을 되돌릴까요?',
+  'It starts again with its services and files. Your present lab is kept in its place.':
+    '서비스와 파일을 그대로 가지고 다시 시작합니다. 지금의 랩은 대신 보관됩니다.',
   'Recreating the lab…': '랩을 다시 만드는 중…',
   'This class does not offer {link}. Ask your teacher to add it.':
     '이 수업에는 {link} 레슨이 없습니다. 선생님께 추가를 요청하세요.',

@@ -101,6 +101,12 @@ addKorean({
   'Start for all': '모두 시작',
   'This lesson has no sections.': '이 레슨에는 단계가 없습니다.',
   'Working…': '처리 중…',
-  'The lab is recreated, so its services and files will be lost. Results are kept.':
-    '랩을 다시 만들므로 서비스와 파일이 사라집니다. 결과는 유지됩니다.',
+  'A new lab replaces the old one. Results are kept, and each student’s last three labs can be brought back.':
+    '이전 랩을 새 랩으로 바꿉니다. 결과는 남고, 학생마다 최근 랩 세 개를 되돌릴 수 있습니다.',
+  'Bring back a lab': '이전 랩 되돌리기',
+  'Bring back a replaced lab of {name}': '{name} 님의 이전 랩 되돌리기',
+  'No lab has been replaced.': '교체된 랩이 없습니다.',
+  'Replaced at': '교체된 시각',
+  'The present lab is kept in its place.': '지금의 랩은 대신 보관됩니다.',
+  'Bring back': '되돌리기',
 });

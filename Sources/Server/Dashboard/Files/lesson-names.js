@@ -9,3 +9,9 @@ export const lessonLanguage = id => (isKoreanLesson(id) ? 'ko' : 'en');
 
 // The file name of a lesson's English version, which identifies it in both languages.
 export const englishLessonID = id => id.replace(/\.ko\.lab\.md$/, '.lab.md');
+
+// Describes a replaced lab by the time of its replacement and its lesson.
+export function replacedLabLabel({ id, lesson }, lessons, language) {
+  const time = new Date(id * 1000).toLocaleString(language, { dateStyle: 'short', timeStyle: 'medium' });
+  return [time, lessons.find(candidate => candidate.id === lesson)?.title || lesson].filter(Boolean).join(' · ');
+}

@@ -4,7 +4,8 @@ import { el, groupBy, patch } from './dom.js';
 import { iconButton } from './icons.js';
 import './korean-lesson.js';
 import { language, t } from './language.js';
-import { englishLessonID, lessonLanguage } from './lesson-names.js';
+import { askAboutLab } from './lesson-dialog.js';
+import { englishLessonID, lessonLanguage, replacedLabLabel } from './lesson-names.js';
 import { requestJSON } from './request.js';
 
 // A lesson's group is the first digit of its three-digit number.
@@ -26,13 +27,14 @@ export class LessonPicker {
   }
 
   async open() {
-    const { lessons = [], student, message } = await requestJSON(`${labPath}about`);
+    const { lessons = [], replaced = [], student, message } = await requestJSON(`${labPath}about`);
     const groups = groupBy(lessonsInPageLanguage(lessons), lesson => lesson.id.match(/^([012])\d\d\D/)?.[1]);
     const canRestart = this.#currentID || student;
     this.#dialog.replaceChildren(
       el('div', { class: 'bar' },
         el('h2', { id: 'lessons-title' }, t('Lessons')),
         canRestart && el('button', { onclick: () => this.restart() }, t('Restart this lesson')),
+        replaced.length > 0 && el('button', { onclick: () => this.#bringBack(replaced, lessons) }, t('Bring back a lab')),
         !student && this.#fileChooser(),
         iconButton('close', t('Close'), () => this.#dialog.close())),
       this.#status,
@@ -82,8 +84,20 @@ export class LessonPicker {
     this.#showStatus(message, 'bad');
   }
 
+  async #bringBack(replaced, lessons) {
+    const id = await askAboutLab(t('Which replaced lab should come back?'), replaced.map(lab => ({
+      value: String(lab.id), label: replacedLabLabel(lab, lessons, language()),
+      effect: t('It starts again with its services and files. Your present lab is kept in its place.'),
+    })));
+    if (id) await this.#replaceLab({ replaced: Number(id) });
+  }
+
   async #start(body, question) {
-    if (!confirm(`${question} ${t("This lab's services and files will be lost.")}`)) return;
+    const warning = t('A new lab replaces this one. Under Lessons, you can bring back the last three, except those with real containers.');
+    if (confirm(`${question} ${warning}`)) await this.#replaceLab(body);
+  }
+
+  async #replaceLab(body) {
     this.#showStatus(t('Recreating the lab…'));
     const { message } = await requestJSON(`${labPath}lesson`, body);
     if (message) await this.#showError(message);

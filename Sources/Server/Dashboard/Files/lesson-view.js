@@ -106,7 +106,7 @@ export class LessonView {
     const choice = await askAboutLab(t('Bring your lab to “{title}”?', step), [
       canRecreate && {
         value: 'rebuild', label: t('Rebuild my lab'),
-        effect: t('A new lab, as the text expects it here. Your own services and files are lost; your answers stay.'),
+        effect: t('A new lab, as the text expects it here. Your answers stay. Under Lessons, you can bring the old lab back.'),
       },
       isAhead && !misfit && {
         value: 'move', label: t('Keep my work'),

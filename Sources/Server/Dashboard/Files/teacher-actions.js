@@ -2,7 +2,8 @@
 import { labPath } from './address.js';
 import { el, patch } from './dom.js';
 import { language, t } from './language.js';
-import { englishLessonID, lessonLabel, lessonLanguage } from './lesson-names.js';
+import { englishLessonID, lessonLabel, lessonLanguage, replacedLabLabel } from './lesson-names.js';
+import { requestJSON } from './request.js';
 import { TitledDialog } from './teacher-dialog.js';
 import { lessonSummary } from './teacher-roster.js';
 
@@ -44,6 +45,7 @@ export class TeacherActions {
       [
         student.handRaised && { label: t('Lower hand'), run: () => post('hand', { raised: false }) },
         { label: t('Bring lab here'), run: bring },
+        { label: t('Bring back a lab'), run: () => this.#bringBackLab(student) },
         { label: t('Open lab'), run: () => window.open(labPath + student.lab, '_blank', 'noopener') },
         { label: t('Show the lab’s link'), run: () => this.#showLabLink(student) },
       ],
@@ -92,6 +94,20 @@ export class TeacherActions {
     this.#openForm(t('Next lesson'), fields, t('Start for all'), body => this.#post('lesson', body));
   }
 
+  async #bringBackLab(student) {
+    const title = t('Bring back a replaced lab of {name}', student);
+    const { replaced = [], message } = await requestJSON(`${labPath}replaced/${student.number}`);
+    if (replaced.length === 0) return this.#dialog.open(title, el('p', {}, t(message ?? 'No lab has been replaced.')));
+    const { lessons } = this.#getRoster();
+    const options = replaced.map(lab => el('option', { value: lab.id }, replacedLabLabel(lab, lessons, language())));
+    const fields = [
+      el('label', {}, t('Replaced at'), el('select', { name: 'id', autofocus: '' }, options)),
+      el('p', { class: 'muted' }, t('The present lab is kept in its place.')),
+    ];
+    return this.#openForm(title, fields, t('Bring back'),
+      ({ id }) => this.#post('bring-back', { student: student.number, replaced: Number(id) }));
+  }
+
   #showLabLink(student) {
     const address = new URL(student.lab, `${this.#getRoster().joinURL}/`).href;
     this.#dialog.open(el('bdi', {}, student.name), [
@@ -132,7 +148,8 @@ export class TeacherActions {
 }
 
 function rebuildWarning() {
-  return el('p', { class: 'callout warn' }, t('The lab is recreated, so its services and files will be lost. Results are kept.'));
+  return el('p', { class: 'callout warn' },
+    t('A new lab replaces the old one. Results are kept, and each student’s last three labs can be brought back.'));
 }
 
 // Splits a line at blanks outside quotes, also the curly ones that a tablet types. Returns null if a quote stays open.

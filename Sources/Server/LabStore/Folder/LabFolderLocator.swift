@@ -132,6 +132,10 @@ public struct LabFolder: Sendable {
   public var shellPath: String { path + "/shell" }
   /// The path of the file that stores the lesson that the user is working through.
   public var lessonPath: String { path + "/book" }
+  /// A copy of the lesson's file, used if that file is damaged.
+  package var lessonCopyPath: String { lessonPath + ".copy" }
+  /// What remained of a damaged lesson file that had no intact copy.
+  package var damagedLessonPath: String { lessonPath + ".damaged" }
   /// The file that is locked while a process runs the lesson's set-up, or moves the lab to one of its steps.
   package var lessonLockPath: String { lessonPath + ".lock" }
   /// The file with a student's last commands, which the teacher sees.
@@ -199,7 +203,7 @@ public struct LabFolder: Sendable {
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath,
-      lessonPath, lessonLockPath, studentCommandsPath, studentCookiesPath, capturePath,
+      lessonPath, lessonCopyPath, damagedLessonPath, lessonLockPath, studentCommandsPath, studentCookiesPath, capturePath,
       progressPath, mountsPath, socketsPointerPath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
     ]
   }
