@@ -59,7 +59,9 @@ struct FrontMatterSetting {
 
   private static func readYAML(_ lines: ArraySlice<String>) -> [FrontMatterSetting]? {
     guard case .mapping(let pairs) = parse(lines.joined(separator: "\n"))?.content else { return nil }
-    return pairs.map { FrontMatterSetting(line: lines.startIndex + $0.key.line, key: $0.key.text ?? "", value: $0.value) }
+    return pairs.map {
+      FrontMatterSetting(line: lines.startIndex + $0.key.line, key: $0.key.text ?? "", value: $0.value)
+    }
   }
 
   private static func text(of node: YAMLNode) -> String {
@@ -134,7 +136,12 @@ struct FrontMatterSetting {
   /// Returns a value without its quotes and its comment. `#3`, `# 3` and `#tag` are no comments.
   private static func literalScalar(_ source: Substring) -> String {
     let text = source.trimmed()
-    if text.hasPrefix("\"") || text.hasPrefix("'"), let quoted = parse(text)?.text { return quoted }
+    // Inside a list, YAML refuses any text after the closing quote.
+    if text.hasPrefix("\"") || text.hasPrefix("'"), case .sequence(let elements) = parse("[\(text)\n]")?.content,
+      elements.count == 1, let quoted = elements[0].text
+    {
+      return quoted
+    }
     let comment = text.firstRange(of: /(?:^|\s)#(?:$|\s+[^\d\s])|\s\s#\s/)
     let value = text[..<(comment?.lowerBound ?? text.endIndex)].trimmed()
     return YAMLScalar(plain: value) == .null ? "" : removingQuotes(value)

@@ -83,7 +83,9 @@ package final class DashboardServer: HTTPService {
       let lessons = BuiltInLabs.lessons.map {
         ["id": .string($0), "title": .string(BuiltInLabs.title(of: $0))] as JSON
       }
-      connection.respond(json: ["lessons": .array(lessons), "canRecreate": .bool(canRenew), "replaced": replacedLabs.json])
+      connection.respond(json: [
+        "lessons": .array(lessons), "canRecreate": .bool(canRenew), "replaced": replacedLabs.json,
+      ])
     case ("POST", "/lesson") where canRenew: renewal.startRestart(for: request, from: connection)
     case ("POST", "/lesson"):
       connection.sendErrorAndClose(

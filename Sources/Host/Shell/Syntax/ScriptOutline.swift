@@ -37,7 +37,7 @@ public struct ScriptOutline: Sendable {
     case .or(let first, let second): return tryAdd([first, second], separator: "||")
     case .and(let first, let second): return tryAdd([first, second])
     case .sequence(let parts): return tryAdd(parts)
-    case .background(let body), .subshell(let body): return tryAdd(body)
+    case .line(let body, _), .background(let body), .subshell(let body): return tryAdd(body)
     default: return false
     }
   }

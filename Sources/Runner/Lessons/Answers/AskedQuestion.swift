@@ -62,13 +62,17 @@ struct AskedQuestion: Equatable, Sendable {
     let firstWords = first.split(separator: " ")
     let secondWords = second.split(separator: " ")
     let changes = zip(firstWords, secondWords).filter { $0 != $1 }
-    guard firstWords.count == secondWords.count, changes.count == 1, let (old, new) = changes.first else { return false }
+    guard firstWords.count == secondWords.count, changes.count == 1, let (old, new) = changes.first else {
+      return false
+    }
     if (old + new).contains(where: \.isNumber) { return false }
     if old.count > 2, old.sorted() == new.sorted() { return true }
     return max(old.count, new.count) > 4 && closestMatch(to: String(old), among: [String(new)], within: 1) != nil
   }
 
-  private static func digest(of text: String) -> String { String(UInt32(truncatingIfNeeded: FNV.hash(text)), radix: 36) }
+  private static func digest(of text: String) -> String {
+    String(UInt32(truncatingIfNeeded: FNV.hash(text)), radix: 36)
+  }
 }
 
 extension AskedQuestion {

@@ -91,7 +91,8 @@ package struct StoredLesson {
       }
       let responses = LessonResponses(to: lesson, in: folder)
       try write(lesson, with: responses, to: folder)
-      let outcome = "Its lesson is \(lesson.id) again, with \(responses.answers.count) of the answers; others may be lost."
+      let outcome =
+        "Its lesson is \(lesson.id) again, with \(responses.answers.count) of the answers; others may be lost."
       return ("\(subject). \(outcome) What remained is in `book.damaged`.".printable, true)
     }
   }
@@ -148,7 +149,9 @@ package struct StoredLesson {
       index += 1
     }
     cuts.append((min(index, bytes.count), []))
-    let values = cuts.suffix(100).reversed().lazy.compactMap { try? JSON.parse(bytes[start..<$0.end] + $0.closers.reversed()) }
+    let values = cuts.suffix(100).reversed().lazy.compactMap {
+      try? JSON.parse(bytes[start..<$0.end] + $0.closers.reversed())
+    }
     return values.first ?? .null
   }
 }

@@ -62,7 +62,9 @@ struct LessonPosition {
     return max(sectionNumber, sectionNumber(ofItem: next))
   }
 
-  private func sectionNumber(ofItem item: Int) -> Int { (document.sections.lastIndex { $0.firstItem <= item } ?? 0) + 1 }
+  private func sectionNumber(ofItem item: Int) -> Int {
+    (document.sections.lastIndex { $0.firstItem <= item } ?? 0) + 1
+  }
 }
 
 extension Lesson {
@@ -104,6 +106,7 @@ extension LabCommand {
   }
 
   var changesLab: Bool {
-    !Self.onlyReads(script) && !["swarmlab wait ", "swarmlab clock advance ", "sleep "].contains(where: script.hasPrefix)
+    !Self.onlyReads(script)
+      && !["swarmlab wait ", "swarmlab clock advance ", "sleep "].contains(where: script.hasPrefix)
   }
 }

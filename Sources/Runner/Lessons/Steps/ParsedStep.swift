@@ -28,7 +28,9 @@ struct ParsedStep {
 
 extension ParsedStep.Invocation {
   /// The options that change only how a command reports on its work.
-  private static let reportingOptions: Set<String> = ["detach", "interactive", "tty", "no-trunc", "silent", "show-error"]
+  private static let reportingOptions: Set<String> = [
+    "detach", "interactive", "tty", "no-trunc", "silent", "show-error",
+  ]
 
   private static let curlOptions: [CLIOption] = [
     CLIOption("silent", "s", .bool, ""), CLIOption("show-error", "S", .bool, ""), CLIOption("fail", "f", .bool, ""),
@@ -92,7 +94,8 @@ extension ParsedStep.Invocation {
     arguments += rest
   }
 
-  private mutating func readShortOptions(_ known: [CLIOption], letters: Substring, from rest: inout ArraySlice<String>) {
+  private mutating func readShortOptions(_ known: [CLIOption], letters: Substring, from rest: inout ArraySlice<String>)
+  {
     var letters = letters
     while let letter = letters.popFirst() {
       guard let option = known.first(where: { $0.short == letter }) else { return arguments.append("-\(letter)") }

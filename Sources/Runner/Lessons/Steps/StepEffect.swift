@@ -87,7 +87,8 @@ struct StepEffect {
     case "image": return [String((container["Image"].string ?? "").prefix { $0 != "@" })]
     case "replicas": return [spec["Mode"]["Replicated"]["Replicas"].int.map(String.init) ?? ""].filter { $0 != "" }
     case "env": return container["Env"].strings
-    case "constraint": return spec["TaskTemplate"]["Placement"]["Constraints"].strings.map { $0.replacing(" ", with: "") }
+    case "constraint":
+      return spec["TaskTemplate"]["Placement"]["Constraints"].strings.map { $0.replacing(" ", with: "") }
     case "label": return (spec["Labels"].fields ?? []).map { "\($0.key)=\($0.value.string ?? "")" }
     case "availability": return [spec["Availability"].string ?? ""]
     case "role": return [spec["Role"].string ?? ""]

@@ -203,7 +203,8 @@ public struct LabFolder: Sendable {
   private var files: [String] {
     [
       disksPath, disksPath + ".length", crashesPath, startPath, journalPath, reachedPath, logPath, dashboardPath,
-      lessonPath, lessonCopyPath, damagedLessonPath, lessonLockPath, studentCommandsPath, studentCookiesPath, capturePath,
+      lessonPath, lessonCopyPath, damagedLessonPath, lessonLockPath, studentCommandsPath, studentCookiesPath,
+      capturePath,
       progressPath, mountsPath, socketsPointerPath, unfinishedPath, planCopyPath, planPath, pidPath, copiedPath,
     ]
   }

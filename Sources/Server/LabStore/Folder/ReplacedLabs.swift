@@ -90,6 +90,8 @@ package struct ReplacedLabs: Sendable {
   }
 
   private static func move(_ source: LabFolder, to target: LabFolder) throws(LabError) {
-    if rename(source.absolutePath, target.absolutePath) != 0 { throw .system(doing: "move", source.absolutePath, errno) }
+    if rename(source.absolutePath, target.absolutePath) != 0 {
+      throw .system(doing: "move", source.absolutePath, errno)
+    }
   }
 }
