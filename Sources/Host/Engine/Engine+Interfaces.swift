@@ -103,7 +103,8 @@ extension Engine {
   /// Returns the error output of a command that would change the network's settings, or nil for any other command.
   func networkChangeError(_ commandLine: [String], of containerNumber: ContainerNumber) -> String? {
     let name = commandLine[0].split(separator: "/").last ?? ""
-    let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") }
+    // A family is the value of an option, as in `ip -f inet a`.
+    let plain = commandLine.dropFirst().filter { !$0.hasPrefix("-") && IPQuery.Family(rawValue: $0) == nil }
     let verbs = ["add", "a", "append", "change", "del", "delete", "flush", "replace", "set", "exec"]
     let changes =
       switch name {
