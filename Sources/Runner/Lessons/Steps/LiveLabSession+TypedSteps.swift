@@ -47,8 +47,11 @@ extension LiveLabSession {
 
   /// Returns whether the lab lacks a known effect of a command; nil if its engine does not answer.
   private func isEffectMissing(of command: LabCommand) -> Bool? {
+    // The laptop's `docker` talks to the first node, if the lab began with one.
+    let firstNode: CommandLocation? = backend.firstNodeNames.first.map(CommandLocation.node)
+    let engine: CommandLocation = command.machine == .laptop ? firstNode ?? .laptop : command.machine
     for effect in ParsedStep(command.script).map(StepEffect.effects) ?? [] {
-      let response = fetchJSON(path: effect.path, at: command.machine)
+      let response = fetchJSON(path: effect.path, at: engine)
       let error = response["message"].string?.lowercased()
       if response.isNull || error.map({ !$0.contains("not found") && !$0.contains("no such") }) == true { return nil }
       if !effect.isShown(response) { return true }
