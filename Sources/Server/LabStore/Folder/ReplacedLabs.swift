@@ -14,7 +14,7 @@ import SimBase
 /// since 1970. A rename copies nothing, and leaves the lab whole in one of its two places.
 package struct ReplacedLabs: Sendable {
   private let lab: LabFolder
-  private let shelf: LabFolderLocator
+  private let keptLabs: LabFolderLocator
 
   private static let maximumCount: Int = 3
   /// The size of all kept labs together, beyond which only the newest stays.
@@ -22,18 +22,18 @@ package struct ReplacedLabs: Sendable {
 
   package init(of lab: LabFolder) {
     self.lab = lab
-    shelf = LabFolderLocator(state: lab.folders.state + "/.replaced/" + lab.name, runtime: lab.folders.runtime)
+    keptLabs = LabFolderLocator(state: lab.folders.state + "/.replaced/" + lab.name, runtime: lab.folders.runtime)
   }
 
   /// The IDs of the kept labs, newest first.
   private var ids: [Int64] {
-    shelf.labs.filter { !Files.exists($0.unfinishedPath) }.compactMap { Int64($0.name) }.sorted(by: >)
+    keptLabs.labs.filter { !Files.exists($0.unfinishedPath) }.compactMap { Int64($0.name) }.sorted(by: >)
   }
 
   /// The kept labs, newest first, each with its `id` and the file name of its `lesson`.
   package var json: JSON {
     let labs = ids.map { id -> JSON in
-      let stored = (try? JSON.parse(Files.read(shelf.labFolder(named: String(id)).lessonPath))) ?? .null
+      let stored = (try? JSON.parse(Files.read(keptLabs.labFolder(named: String(id)).lessonPath))) ?? .null
       return ["id": .int(id), "lesson": .string(String(stored["path"].string?.split(separator: "/").last ?? ""))]
     }
     return .array(labs)
@@ -41,7 +41,7 @@ package struct ReplacedLabs: Sendable {
 
   package func folder(withID id: Int64) throws(LabError) -> LabFolder {
     guard ids.contains(id) else { throw .refused("That lab is no longer kept. Load the page again.") }
-    return shelf.labFolder(named: String(id))
+    return keptLabs.labFolder(named: String(id))
   }
 
   /// Moves the lab, which no process may hold, among the kept ones, and brings back one of those if `id` is given.
@@ -53,10 +53,10 @@ package struct ReplacedLabs: Sendable {
       _ = try lab.sockets.removeStaleSockets(for: lab)
       // Its record of the socket folder would lead to the sockets of the lab that takes its place.
       try Files.removeFile(lab.socketsPointerPath)
-      try Files.makeFolder(shelf.state)
+      try Files.makeFolder(keptLabs.state)
       let now = SystemTimeSource.system.date().unixNanoseconds / 1_000_000_000
-      let latest = Files.visibleEntryNames(in: shelf.state).compactMap { Int64($0) }.max() ?? 0
-      try Self.move(lab, to: shelf.labFolder(named: String(max(now, latest.saturatingAdd(1)))))
+      let latest = Files.visibleEntryNames(in: keptLabs.state).compactMap { Int64($0) }.max() ?? 0
+      try Self.move(lab, to: keptLabs.labFolder(named: String(max(now, latest.saturatingAdd(1)))))
     } else if lab.exists {
       _ = try lab.remove(holdingGlobalLock: lock)
     }
@@ -64,7 +64,7 @@ package struct ReplacedLabs: Sendable {
     var bytes = 0
     var kept: [String] = []
     for name in ids.prefix(Self.maximumCount).map({ String($0) }) {
-      bytes += Files.totalSize(of: shelf.labFolder(named: name).path)
+      bytes += Files.totalSize(of: keptLabs.labFolder(named: name).path)
       if kept.isEmpty || bytes <= Self.maximumBytes { kept.append(name) }
     }
     try remove(keeping: kept, holdingGlobalLock: lock)
@@ -73,19 +73,19 @@ package struct ReplacedLabs: Sendable {
   /// Removes all kept labs. Returns the unrelated files that were left in place.
   @discardableResult
   package func removeAll() throws(LabError) -> [UndeletedFolder] {
-    guard Files.isFolder(shelf.state) else { return [] }
+    guard Files.isFolder(keptLabs.state) else { return [] }
     return try remove(keeping: [], holdingGlobalLock: lab.folders.acquireGlobalLock())
   }
 
   @discardableResult
   private func remove(keeping names: [String], holdingGlobalLock lock: FileLock) throws(LabError) -> [UndeletedFolder] {
     var remainders: [UndeletedFolder] = []
-    for folder in shelf.labs where !names.contains(folder.name) {
+    for folder in keptLabs.labs where !names.contains(folder.name) {
       remainders += try folder.remove(holdingGlobalLock: lock)
     }
     // These calls remove only empty folders.
-    rmdir(shelf.state)
-    rmdir(Files.parentFolder(of: shelf.state))
+    rmdir(keptLabs.state)
+    rmdir(Files.parentFolder(of: keptLabs.state))
     return remainders
   }
 
