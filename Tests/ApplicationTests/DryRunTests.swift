@@ -119,6 +119,23 @@ import Testing
     #expect(report.openingSentences[0].hasPrefix("The update of s_queue fails and is paused"))
   }
 
+  @Test(
+    "the manager gets the user's login only if docker would send it",
+    arguments: [
+      ("service update --image nginx:1.27 s_queue", false),
+      ("service update --no-resolve-image --image nginx:1.27 s_queue", false),
+      ("service update --no-resolve-image --with-registry-auth=1 --image nginx:1.27 s_queue", true),
+      ("service create nginx:1.27 --with-registry-auth", false),
+    ])
+  func sendsLoginOnlyWhenAsked(command: String, sendsLogin: Bool) throws {
+    var questions: [Bool] = []
+    _ = try plan(command) { _, usesLogin in
+      questions.append(usesLogin)
+      return EngineResponse(status: 404)
+    }
+    #expect(questions == [sendsLogin])
+  }
+
   @Test("the error about an invalid stack file names the place, and not the value")
   func invalidFile() throws {
     let error = try #require(throws: ExperimentError.self) {
