@@ -149,7 +149,14 @@ extension Engine {
   private func mayMissServerProcess(_ tool: InspectionTool, arguments: [String], in containerNumber: ContainerNumber)
     -> Bool
   {
-    guard [.pgrep, .pidof, .ps].contains(tool), runsModelledServer(containerNumber) else { return false }
+    guard [.pgrep, .pidof, .ps].contains(tool) else { return false }
+    // A running script is listed as its current command, and not under its own name.
+    if memory.running[containerNumber]?.probe?.command.contains(where: { $0.includes(".sh") }) == true,
+      memory.running[containerNumber]?.process?.usesFiles == true
+    {
+      return true
+    }
+    guard runsModelledServer(containerNumber) else { return false }
     let persona = lookUpPersonaReadOnly(of: containerNumber)
     // Erlang's processes have names of their own.
     guard tool == .pidof, !persona.usesGenericServer, !persona.hasTool(named: "erl") else { return true }

@@ -82,6 +82,8 @@ extension ShellProcess {
   private mutating func beginCommand(
     _ command: ParsedShellCommand, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
+    // The previous command has ended, so `ps` must no longer show it.
+    if !task.title.includes(task.name) { task.title = task.name }
     switch command {
     case .simple(let simple):
       task.substitutionStatus = nil
