@@ -285,7 +285,8 @@ private struct Stepper {
 
   mutating func step(_ input: ProcessInput, at time: Duration = .zero) -> [ProcessAction] {
     var out = Outbox<ProcessAction>()
-    process.step(input, at: .zero + time, hostname: "h1", files: &files, rng: &rng, into: &out)
+    var cpu: SharedCPU?
+    process.step(input, at: .zero + time, hostname: "h1", files: &files, rng: &rng, cpu: &cpu, into: &out)
     return out.drain()
   }
 }

@@ -1,5 +1,6 @@
 import Engine
 import EngineTypes
+import Shell
 import SimBase
 import SimKernel
 import SwarmModel
@@ -24,6 +25,13 @@ extension SwarmNode {
 
   /// Reserves the routing mesh's published ports on this node.
   public mutating func reserveRoutingMeshPorts(_ ports: Engine.MeshPortReservation) { engine.reserveMeshPorts(ports) }
+
+  /// Makes the engine's copy of the lab's CPU and `cpu` equal to the newer of the two.
+  public mutating func synchronizeSharedCPU(with cpu: inout SharedCPU) {
+    let revision = engine.sharedCPU.revision
+    if revision > cpu.revision { cpu = engine.sharedCPU }
+    if revision < cpu.revision { engine.sharedCPU = cpu }
+  }
 
   /// The TCP ports on which the machine itself listens: the swarm ports if it is a member, and those of its NFS server.
   public var ownPorts: [UInt16] {

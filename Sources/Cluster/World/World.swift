@@ -113,6 +113,8 @@ public struct World: Sendable {
   public internal(set) var now = Instant.zero
   /// How many events have been handled.
   public private(set) var handledEvents: UInt64 = 0
+  /// The CPU that the shells of all nodes share.
+  private var sharedCPU = SharedCPU()
   /// The node that handled the most recent event or input. Each event or input affects at most one node.
   public private(set) var touchedHost: HostID?
   /// The number of times that a manager ran `--force-new-cluster` or was restored from a backup. Either action may lose
@@ -527,7 +529,9 @@ public struct World: Sendable {
   mutating func withNodeThenFlushSocketOperations<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result
   {
     network.copyConnectionCounter(to: &nodeSlots[host].node.uplink)
+    if sharedCPU.revision > 0 { nodeSlots[host].node.synchronizeSharedCPU(with: &sharedCPU) }
     let result = body(&nodeSlots[host])
+    nodeSlots[host].node.synchronizeSharedCPU(with: &sharedCPU)
     network.performQueuedSocketOperations(&nodeSlots[host].node.uplink, of: host, at: now)
     return result
   }

@@ -87,15 +87,17 @@ extension Engine {
     }
     var files = usesFiles ? checkOutFiles(of: number, at: now) : Engine.noFiles
     if usesFiles { files.kernel = procAndSysFiles(of: number, readBy: owner, at: now) }
+    if usesFiles { sharedCPU.refill(upTo: now) }
+    var cpu = config.behavesAsInFormat1 ? nil : sharedCPU
     switch owner {
     case .main:
       memory.running[existing: number].process?.step(
-        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
+        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, cpu: &cpu, into: &actions)
     case .probe:
       // A read-only check may be skipped later, so it must not draw from the shared stream.
       var rng = processRNG
       memory.running[existing: number].probe?.process?.step(
-        input, at: now, hostname: container.hostname, files: &files, rng: &rng, into: &actions)
+        input, at: now, hostname: container.hostname, files: &files, rng: &rng, cpu: &cpu, into: &actions)
       if !runsReadOnlyHealthCheck(at: now) {
         processRNG = rng
         publishChange(of: number)
@@ -103,8 +105,9 @@ extension Engine {
     case .exec(let exec):
       recordChange(of: number)
       memory.execs[existing: exec].process?.step(
-        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, into: &actions)
+        input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, cpu: &cpu, into: &actions)
     }
+    if let cpu { sharedCPU = cpu }
     if usesFiles { checkInFiles(files, of: number, at: now) }
   }
 

@@ -44,6 +44,8 @@ public struct Engine: Sendable {
   private var costRNG: SeededRNG
   private var nameRNG: SeededRNG
   var processRNG: SeededRNG
+  /// The lab's CPU. The world keeps the copies of all engines in step.
+  public var sharedCPU = SharedCPU()
 
   /// Creates an engine on an empty or existing disk. Call `boot` to restore its containers.
   public init(

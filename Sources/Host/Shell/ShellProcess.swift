@@ -61,6 +61,8 @@ public struct ShellProcess: Sendable {
     public var limits = SortedMap<String, ProcessResourceLimit>()
     /// The maximum estimated CPU time that the shell uses at one simulated instant, in nanoseconds (see `ShellCPUBudget`).
     var work = ShellCPUBudget.work
+    /// Whether the shell's output goes into a container's log.
+    public var logsOutput = false
     /// The names of the external programs that install signal handlers. These programs exit on a terminating signal
     /// even as PID 1 of a container, where other programs would ignore it.
     public var signalHandlingPrograms: [String]
@@ -110,6 +112,9 @@ public struct ShellProcess: Sendable {
   var budgetUsage = CPUBudgetUsage(at: .zero)
   /// The process ID of the task that runs first when the shell resumes after exhausting its CPU budget.
   var nextToRun: Int?
+  /// The lab's CPU, which the shell's owner lends it for a step; nil if only `ShellCPUBudget` limits the shell.
+  public var sharedCPU: SharedCPU?
+  var sharedUsage = SharedCPUUsage()
   /// The memory accounting for the shell's processes.
   var memory = MemoryAccounting()
   /// Pending signals between tasks, which are delivered between time slices.

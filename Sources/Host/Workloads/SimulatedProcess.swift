@@ -154,6 +154,7 @@ public struct SimulatedProcess: Sendable {
       if let count = setting.processes { configuration.processes = min(configuration.processes, Int(clamping: count)) }
       configuration.startUnixSeconds += setting.clockSkew.seconds
       configuration.limits = setting.limits
+      configuration.logsOutput = setting.isMain
       if setting.isMachine {
         configuration.isMachine = true
         configuration.missingCommandHint = { NodeAdminCommands.missingCommandHint(for: $0) }
@@ -219,7 +220,7 @@ public struct SimulatedProcess: Sendable {
   /// Advances the process with one input, such as a timer, a signal or stdin data, and posts its actions to `out`.
   public mutating func step(
     _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, rng: inout SeededRNG,
-    into out: inout Outbox<ProcessAction>
+    cpu: inout SharedCPU?, into out: inout Outbox<ProcessAction>
   ) {
     let now = now - frozenFor
     if program != nil {
@@ -231,7 +232,7 @@ public struct SimulatedProcess: Sendable {
       case .bytes, .endOfInput, .wrote, .wantsInput, .ended, .notFound, .outOfMemory: break
       }
     } else if !commands.isEmpty {
-      stepShell(input, at: now, hostname: hostname, files: &files, rng: &rng, into: &out)
+      stepShell(input, at: now, hostname: hostname, files: &files, rng: &rng, cpu: &cpu, into: &out)
     }
   }
 
@@ -241,7 +242,7 @@ public struct SimulatedProcess: Sendable {
 
   private mutating func stepShell(
     _ input: ProcessInput, at now: Instant, hostname: String, files: inout FileTree, rng: inout SeededRNG,
-    into out: inout Outbox<ProcessAction>
+    cpu: inout SharedCPU?, into out: inout Outbox<ProcessAction>
   ) {
     if case .signal(.kill) = input {
       commands = []
@@ -262,7 +263,9 @@ public struct SimulatedProcess: Sendable {
       // Programs advance only when the shell has no input left, lowest ID first.
       if inputs.isEmpty { inputs = advanceRunningPrograms(at: now, hostname: hostname, into: &out) }
       if inputs.isEmpty { return }
+      commands[0].shell.sharedCPU = cpu
       commands[0].shell.step(inputs.removeFirst(), at: now, files: &files, rng: &rng, into: &actions)
+      cpu = commands[0].shell.sharedCPU
       if commands[0].shell.takeOOMKillFlag() { out.post(.ranOutOfMemory) }
       for action in actions.drain() {
         switch action {

@@ -35,7 +35,7 @@ struct RunningStreamFilter: Sendable {
       if filter.hasPendingInput {
         filter.resumePendingInput(into: &output)
       } else if !unread.isEmpty {
-        let piece = unread.take(atMost: ShellCPUBudget.timeSlice)
+        let piece = unread.take(atMost: output.timeSlice)
         output.work += ShellCPUBudget.copyCost(byteCount: piece.count)
         filter.processInput(piece, into: &output)
       } else {
@@ -130,7 +130,7 @@ extension ShellProcess {
   mutating func runFilterForTimeSlice(_ task: inout ShellTask, context: inout ShellExecutionContext) {
     guard var run = task.filter else { return }
     task.filter = nil
-    var sink = AppletOutput()
+    var sink = AppletOutput(timeSlice: sharedUsage.timeSlice)
     var wait: ShellTask.WaitCondition?
     var status: Int?
     let hasReadAll = run.next == run.sources.count

@@ -8,9 +8,11 @@ struct AppletOutput: Sendable {
   var fileWrites: [PendingFileWrite] = []
   /// The estimated CPU cost of the applet's work apart from printing, in nanoseconds (see `ShellCPUBudget`).
   var work = 0
+  /// The work after which the applet must yield.
+  var timeSlice = ShellCPUBudget.timeSlice
 
   /// Whether the applet has used up its work budget and must yield until its next time slice.
-  var isOverBudget: Bool { work + ShellCPUBudget.copyCost(byteCount: out.count) >= ShellCPUBudget.timeSlice }
+  var isOverBudget: Bool { work + ShellCPUBudget.copyCost(byteCount: out.count) >= timeSlice }
 
   mutating func print(_ bytes: some Sequence<UInt8>) {
     out.append(contentsOf: bytes)

@@ -56,10 +56,11 @@ extension ShellProcess {
   }
 
   mutating func runReadyTasks(_ context: inout ShellExecutionContext) {
+    beginSharedCPUStep(beginsTurn: budgetUsage.at != context.now)
     if budgetUsage.at != context.now { budgetUsage = CPUBudgetUsage(at: context.now) }
     var budget = ShellCPUBudget.frames - budgetUsage.frames
     var hasRun = true
-    while hasRun && budget > 0 && budgetUsage.work < configuration.work {
+    while hasRun && budget > 0 && budgetUsage.work < configuration.work && !sharedUsage.isSpent {
       hasRun = false
       deliverSignals(&context)
       for id in takeTaskIDsInRunOrder() {
@@ -71,14 +72,16 @@ extension ShellProcess {
           // `wait` without arguments returns 0, whatever the children's statuses were.
           task.status = isForAll ? 0 : status
         }
+        let firstAction = context.out.actions.count
         let used = runTimeSliceReturningFrameCount(
           &task, context: &context, frameLimit: min(ShellProcess.framesPerTimeSlice, budget))
         budget -= max(used, 1)
         budgetUsage.frames += max(used, 1)
         storeTaskInTable(task)
+        countSharedCPUUse(frames: max(used, 1), work: context.work, actions: context.out.actions[firstAction...])
         chargeWorkToCPUBudget(&context)
         hasRun = true
-        if budgetUsage.work >= configuration.work {
+        if budgetUsage.work >= configuration.work || sharedUsage.isSpent {
           nextToRun = id + 1
           break
         }
@@ -86,6 +89,7 @@ extension ShellProcess {
       if tryForwardStandardInput(&context) { hasRun = true }
       if !signals.isEmpty { hasRun = true }
     }
+    defer { endSharedCPUStep(at: context.now, hasYielded: hasRun) }
     if !hasRun {
       // Blocking on a timer or on input resets the backoff, unless this instant has already used half the budget.
       if budgetUsage.frames < ShellCPUBudget.frames / 2 && budgetUsage.work < configuration.work / 2 {
@@ -143,7 +147,7 @@ extension ShellProcess {
     updateProcessDirectories(running: task, context: &context)
     var used = 0
     // A signal that a command sends reaches its target before the next command.
-    while used < frameLimit, context.work < ShellCPUBudget.timeSlice, task.wait == nil, signals.isEmpty {
+    while used < frameLimit, context.work < sharedUsage.timeSlice, task.wait == nil, signals.isEmpty {
       used += 1
       if let signal = task.pendingSignals.first {
         task.pendingSignals.removeFirst()
