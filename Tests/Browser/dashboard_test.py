@@ -47,6 +47,10 @@ class Failures(Stage):
         expect(self.page.locator("#services")).not_to_contain_text("answered")
         self.assertIn("inputs replayed", self.lab.verb("replay"))
 
+    def test_events_are_shown_in_korean_with_their_arguments(self):
+        self.click("한국어")
+        self.shows("#why", re.compile("web 서비스가 생성됩니다: .*태스크 \\d+개"))
+
     def test_the_page_explains_a_dead_node_and_continues_from_before_its_death(self):
         self.advance("10s")
         with self.page.expect_response("**/chaos"):

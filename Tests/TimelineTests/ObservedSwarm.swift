@@ -32,6 +32,9 @@ struct ObservedSwarm {
   /// Returns the last event message that contains this text, preceded by the messages of its causes.
   func story(of words: String) throws -> [String] {
     let all = happenings
+    for message in all.map(\.message) {
+      #expect(message.arguments.count == message.kind.argumentNames.count, "\(message.kind)")
+    }
     var places = [try #require(all.lastIndex { $0.text.includes(words) }, "\(all.map(\.text))")]
     var next = 0
     while next < places.count {

@@ -85,7 +85,8 @@ final class Classroom {
         409, "This name is taken. Choose another, or ask your teacher for your lab's link.")
     }
     if record.students.count >= record.seats {
-      throw ClassroomRequestError(409, "All \(record.seats) seats are taken. Ask your teacher to make room.")
+      throw ClassroomRequestError(
+        409, "All {number} seats are taken. Ask your teacher to make room.", number: record.seats)
     }
     let number = record.nextStudentNumber(in: folder)
     try performStorageWrite {
@@ -134,7 +135,7 @@ final class Classroom {
       throw ClassroomRequestError(400, "Enter your name.")
     }
     if name.count > longestName || name.utf8.count > 10 * longestName {
-      throw ClassroomRequestError(400, "A name has \(longestName) characters at most.")
+      throw ClassroomRequestError(400, "A name has {number} characters at most.", number: longestName)
     }
     if name.printable != name {
       throw ClassroomRequestError(400, "This name has control characters. Type it instead of pasting it.")

@@ -69,7 +69,7 @@ struct RequestOutageTracker: Sendable {
   {
     let route = RequestRouteAndOutcome(exchange, in: world, stores)
     counts[route, default: 0] += 1
-    guard let message = exchange.outcome.failureDescription else {
+    guard let reason = exchange.outcome.failureDescription else {
       guard let outage = outages[route.to], !outage.isAnsweredSince else { return [] }
       outages[route.to]?.isAnsweredSince = true
       nextRecovery = min(nextRecovery, outage.lastFailure + Self.recoveryDelay)
@@ -85,8 +85,10 @@ struct RequestOutageTracker: Sendable {
     let causes = world.host(named: node).map {
       world.faultEventsCausingUnreachability(of: $0, on: [4789, exchange.target.port])
     }
-    let text = "Requests to \(route.to)\(node.isEmpty ? "" : " on \(node)") begin to fail: \(message)."
-    return [TimelineEvent(.failure, text, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
+    let message =
+      node.isEmpty
+      ? EventMessage(.requestsFail, route.to, reason) : EventMessage(.requestsFailOnNode, route.to, node, reason)
+    return [TimelineEvent(.failure, message, about: service + (node.isEmpty ? [] : [node]), because: causes ?? [])]
   }
 
   /// Ends the outages that are over, and returns a recovery event for each.
@@ -100,7 +102,7 @@ struct RequestOutageTracker: Sendable {
         nextRecovery = min(nextRecovery, due)
       } else {
         outages[name] = nil
-        events.append(TimelineEvent(.repair, "Requests to \(name) are answered again.", about: outage.about))
+        events.append(TimelineEvent(.repair, EventMessage(.requestsRecover, name), about: outage.about))
       }
     }
     return events
@@ -150,13 +152,13 @@ extension SwarmModel.ServiceEndpoint {
 }
 
 extension CompletedNetworkRequest.Outcome {
-  fileprivate var failureDescription: String? {
+  fileprivate var failureDescription: EventMessage? {
     switch self {
     case .answered: nil
-    case .error: "the server answers with an error"
-    case .refused: "nothing listens on the port"
-    case .reset: "the connection breaks"
-    case .unanswered: "no answer comes"
+    case .error: EventMessage(.serverError)
+    case .refused: EventMessage(.connectionRefused)
+    case .reset: EventMessage(.connectionReset)
+    case .unanswered: EventMessage(.noAnswer)
     }
   }
 }

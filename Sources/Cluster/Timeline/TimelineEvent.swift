@@ -37,27 +37,29 @@ struct TimelineEvent: Sendable {
 
   var at = Instant.zero
   let kind: Category
-  let text: String
+  let message: EventMessage
   /// The objects in whose history the event appears: nodes by name, services and tasks by ID.
   var about: [String]
   let keys: [EventReference]
   let causes: [EventReference]
 
   init(
-    _ kind: Category, _ text: String, about: [String] = [], keys: [EventReference] = [],
+    _ kind: Category, _ message: EventMessage, about: [String] = [], keys: [EventReference] = [],
     because causes: [EventReference] = []
   ) {
     self.kind = kind
-    self.text = text
+    self.message = message
     self.about = about
     self.keys = keys
     self.causes = causes
   }
 
+  var text: String { message.english }
+
   var json: JSON {
     [
       "at": .of(at), "kind": .of(kind.rawValue), "text": .of(text), "about": .of(about), "keys": .of(keys.map(\.text)),
-      "because": .of(causes.map(\.text)),
+      "because": .of(causes.map(\.text)), "message": message.feedValue,
     ]
   }
 }

@@ -34,20 +34,21 @@ public struct ReconstructedTimeline {
     )
     for frame in past.world.takeAllFrames() { film.append(frame) }
 
-    let shortfalls: [(holds: Bool, words: String)] = [
-      (past.number > 0, "The history begins with the lab's last start."),
-      (film.hasLostBeginning, "The history is too long to keep whole, so its beginning is left out."),
-      (past.journal.isDamaged, "The journal is damaged, and the history ends there."),
+    let shortfalls: [(holds: Bool, note: EventMessage)] = [
+      (past.number > 0, EventMessage(.historySinceStart)), (film.hasLostBeginning, EventMessage(.historyTooLong)),
+      (past.journal.isDamaged, EventMessage(.journalDamaged)),
       (past.journal.isFull, LabHistorySinceBoot.journalFullNotice),
-      (outcome.divergedAt != nil, "The journal does not replay exactly, so details may differ from what happened."),
+      (outcome.divergedAt != nil, EventMessage(.replayDiverged)),
     ]
-    let remarks = shortfalls.filter(\.holds).map(\.words)
+    let notes = shortfalls.filter(\.holds).map(\.note)
+    let remarks = notes.map(\.english)
     var writer = JSONWriter(escapingHTML: true)
     writer.object {
       $0.field("name", plan.name)
       $0.field("seed", String(plan.seed))
       $0.field("until", JSON.of(past.world.now()))
       $0.field("remarks", remarks)
+      $0.field("notes", JSON.array(notes.map { ["text": .string($0.english), "message": $0.feedValue] }))
       $0.field("frames") { $0.array(film.all) { $0.writeValue($1.json) } }
       if includingProtocol {
         let segments: [ProtocolSegment] = past.world.takeProtocolSegments(limit: ProtocolSegment.historyRecordLimit)

@@ -25,50 +25,51 @@ struct FaultTimelineEventBuilder {
 
   private func hostnames(of hosts: [HostID]) -> [String] { hosts.map(world.name) }
 
-  private func startMessage(of fault: Fault) -> String {
-    let nodes = hostnames(of: fault.hosts).englishList
+  private func startMessage(of fault: Fault) -> EventMessage {
+    let node = hostnames(of: fault.hosts).englishList
+    func portName(_ port: UInt16, _ transport: TransportProtocol?) -> String {
+      "\(port)\(transport.map { "/" + $0.name } ?? "")"
+    }
     return switch fault {
-    case .kill: "\(nodes) is killed, and its containers with it."
-    case .powerCut: "\(nodes) loses power, without a word to anybody."
-    case .stop: "\(nodes) shuts down in good order."
-    case .blockOneWay(let a, let b): "\(world.name(of: a)) can no longer connect to \(world.name(of: b))."
-    case .rejectPort(_, let port, let transport):
-      "The firewall of \(nodes) rejects port \(port)\(transport.map { "/" + $0.name } ?? "")."
-    case .narrowMTU(_, let size): "The network link of \(nodes) begins to drop packets of more than \(size) bytes."
-    case .firewall(_, let tool): "The firewall of \(nodes), \(tool.rawValue), is switched on."
-    case .fullDisk: "The disk of \(nodes) is full."
-    case .skew(_, let duration):
-      "The clock of \(nodes) is \(duration < .zero ? "\(.zero - duration) behind" : "\(duration) ahead")."
-    case .task(let fault, _, _, let name):
-      "\(name) on \(nodes) \(fault == .hang ? "hangs" : "fails its health checks")."
+    case .kill: EventMessage(.killed, node)
+    case .powerCut: EventMessage(.powerCut, node)
+    case .stop: EventMessage(.shutDown, node)
+    case .blockOneWay(let a, let b): EventMessage(.blockedOneWay, world.name(of: a), world.name(of: b))
+    case .rejectPort(_, let port, let transport): EventMessage(.portRejected, node, portName(port, transport))
+    case .narrowMTU(_, let size): EventMessage(.mtuNarrowed, node, Int(size))
+    case .firewall(_, let tool): EventMessage(.firewallOn, node, tool.rawValue)
+    case .fullDisk: EventMessage(.diskFull, node)
+    case .skew(_, let duration) where duration < .zero: EventMessage(.clockBehind, node, "\(.zero - duration)")
+    case .skew(_, let duration): EventMessage(.clockAhead, node, "\(duration)")
+    case .task(let fault, _, _, let name): EventMessage(fault == .hang ? .taskHangs : .taskUnhealthy, name, node)
+    case .registry("all", let failure):
+      EventMessage(.allRegistriesFail, EventMessage(failure == .down ? .registryDown : .registryRateLimited))
     case .registry(let name, let failure):
-      "\(name == "all" ? "Every registry" : "The registry \(name)") \(failure == .down ? "is down" : "refuses pulls as too many")."
-    case .wipe: "\(nodes) dies and loses its disk."
-    case .freeze: "\(nodes) freezes: its connections stay, but it answers nothing."
-    case .cut: "\(nodes) is disconnected from the network. Its containers keep running."
-    case .block: "Nothing passes between \(nodes) any more."
-    case .partition(let some, let others):
-      "The network splits: \(hostnames(of: some).englishList) on one side, \(hostnames(of: others).englishList) on the other."
-    case .blockPort(_, let port, let transport):
-      "Port \(port)\(transport.map { "/" + $0.name } ?? "") of \(nodes) is blocked."
-    case .slow(_, let delay): "The network link of \(nodes) gains \(delay) of latency in each direction."
-    case .lossy(_, let percent): "The network link of \(nodes) begins to lose \(percent)% of its packets."
+      EventMessage(.registryFails, name, EventMessage(failure == .down ? .registryDown : .registryRateLimited))
+    case .wipe: EventMessage(.wiped, node)
+    case .freeze: EventMessage(.frozen, node)
+    case .cut: EventMessage(.cut, node)
+    case .block: EventMessage(.blocked, hostnames(of: fault.hosts))
+    case .partition(let some, let others): EventMessage(.partitioned, hostnames(of: some), hostnames(of: others))
+    case .blockPort(_, let port, let transport): EventMessage(.portBlocked, portName(port, transport), node)
+    case .slow(_, let delay): EventMessage(.slowed, node, "\(delay)")
+    case .lossy(_, let percent): EventMessage(.lossy, node, "\(percent)%")
     case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: preconditionFailure("\(fault) does not last")
     }
   }
 
-  private func endMessage(of fault: Fault) -> String {
-    let nodes = hostnames(of: fault.hosts).englishList
+  private func endMessage(of fault: Fault) -> EventMessage {
+    let node = hostnames(of: fault.hosts).englishList
     return switch fault {
     case .kill(let host), .powerCut(let host), .stop(let host), .wipe(let host):
-      world.machineExists(host) ? "\(nodes) starts again." : "\(nodes) is taken out of the lab."
-    case .freeze: "\(nodes) is frozen no longer."
-    case .cut: "\(nodes) is reconnected to the network."
-    case .partition: "The partition is healed."
-    case .firewall: "The firewall of \(nodes) is switched off."
+      EventMessage(world.machineExists(host) ? .startsAgain : .takenOut, node)
+    case .freeze: EventMessage(.thawed, node)
+    case .cut: EventMessage(.reconnected, node)
+    case .partition: EventMessage(.partitionHealed)
+    case .firewall: EventMessage(.firewallOff, node)
     case .task(_, let host, let container, let name) where !world[host].engine.isMainProcessRunning(container):
-      "The broken container of \(name) has ended."
-    default: "Healed: \(FaultParser.commandText(for: fault, in: world))."
+      EventMessage(.brokenContainerEnded, name)
+    default: EventMessage(.healed, FaultParser.commandText(for: fault, in: world))
     }
   }
 }

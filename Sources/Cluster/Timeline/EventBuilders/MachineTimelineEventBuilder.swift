@@ -17,13 +17,13 @@ struct MachineTimelineEventBuilder {
   func makeEvents(from old: NodeStatusSnapshot, to new: NodeStatusSnapshot) -> [TimelineEvent] {
     var result: [TimelineEvent] = []
     if old.isUp, !new.isUp, !world.faults.isKeptDownByFault(host) {
-      result.append(TimelineEvent(.failure, "Docker stops on \(name).", keys: [.init(.off, name)]))
+      result.append(TimelineEvent(.failure, EventMessage(.dockerStops, name), keys: [.init(.off, name)]))
     }
     if old.state == .active, new.state == .inactive, new.isUp {
-      result.append(TimelineEvent(.news, "\(name) leaves the swarm.", keys: [.init(.off, name)]))
+      result.append(TimelineEvent(.news, EventMessage(.leavesSwarm, name), keys: [.init(.off, name)]))
     }
     if old.state != .locked, new.state == .locked {
-      result.append(TimelineEvent(.news, "\(name) is locked, and waits for docker swarm unlock."))
+      result.append(TimelineEvent(.news, EventMessage(.locked, name)))
     }
     if let raft = new.raft, let election = makeElectionEvent(from: old.raft, to: raft) { result.append(election) }
     return result.addingSubjects([name])
@@ -33,7 +33,7 @@ struct MachineTimelineEventBuilder {
     if old?.role == new.role && old?.leader == new.leader { return nil }
     guard let store = world[host].store, let cluster = world[host].clusterID else { return nil }
     let members = world[host].raftMembers
-    let majority = "\(members.count / 2 + 1) of \(members.count)"
+    let majority = members.count / 2 + 1
     func unreachabilityCauseKeys(of nodeIDs: [NodeID]) -> [TimelineEvent.EventReference] {
       (nodeIDs.compactMap { roster.host(of: $0, in: store, world: world) } + [host]).flatMap {
         world.faultEventsCausingUnreachability(of: $0)
@@ -41,26 +41,27 @@ struct MachineTimelineEventBuilder {
     }
     switch new.role {
     case .leader where members.count <= 1:
-      return TimelineEvent(.election, "\(name) leads: it is the only manager.", keys: [.init(.leader, cluster)])
+      return TimelineEvent(.election, EventMessage(.leadsAlone, name), keys: [.init(.leader, cluster)])
     case .leader:
       return TimelineEvent(
-        .election, "\(name) wins the election of term \(new.term), and leads.", keys: [.init(.leader, cluster)],
+        .election, EventMessage(.winsElection, name, Int(new.term)), keys: [.init(.leader, cluster)],
         because: [.init(.candidacy, name)])
     case .candidate where members.count > 1:
       return TimelineEvent(
-        .news, "\(name) has no leader and asks for votes. It needs \(majority).", keys: [.init(.candidacy, name)],
+        .news, EventMessage(.asksForVotes, name, majority, members.count), keys: [.init(.candidacy, name)],
         because: unreachabilityCauseKeys(
           of: members.filter { !$0.isReachable || $0.node == roster.leaders[host] }.map(\.node)))
     case .follower where old?.role == .leader && old?.term == new.term:
       return TimelineEvent(
-        .election, "\(name) steps down: a leader must hear from \(majority) managers, itself included.",
+        .election, EventMessage(.losesQuorum, name, majority, members.count),
         because: unreachabilityCauseKeys(of: members.map(\.node)))
     case .follower where old?.role == .leader:
-      return TimelineEvent(.election, "\(name) steps down: another manager has begun term \(new.term).")
+      return TimelineEvent(.election, EventMessage(.seesNewerTerm, name, Int(new.term)))
     case .follower:
       return members.first { $0.id == new.leader }.map {
         TimelineEvent(
-          .detail, "\(name) follows \(roster.displayName(of: $0.node, in: store, world: world)) in term \(new.term).",
+          .detail,
+          EventMessage(.follows, name, roster.displayName(of: $0.node, in: store, world: world), Int(new.term)),
           because: [.init(.leader, cluster)])
       }
     case .candidate: return nil

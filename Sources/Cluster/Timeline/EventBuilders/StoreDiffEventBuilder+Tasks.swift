@@ -8,7 +8,7 @@ import World
 
 /// Generates timeline events for tasks: why each was created, where it was placed and how it ended.
 extension StoreDiffEventBuilder {
-  private typealias ReplacementReason = (words: String, causes: [TimelineEvent.EventReference])
+  private typealias ReplacementReason = (message: EventMessage, causes: [TimelineEvent.EventReference])
 
   func makeTaskEvents(for changes: [(old: SwarmTask?, new: SwarmTask?)]) -> [TimelineEvent] {
     let changes = changes.compactMap { was, task in task.map { (was: was, task: $0) } }
@@ -39,29 +39,31 @@ extension StoreDiffEventBuilder {
 
   private func makeCreationEvent(for task: SwarmTask, replacing previousTask: SwarmTask?) -> TimelineEvent {
     guard let previousTask else {
-      let message = task.serviceSpec.value.mode.isGlobal ? "wants one on each node" : "needs one more"
+      let need = EventMessage(task.serviceSpec.value.mode.isGlobal ? .onePerNode : .oneMore)
       return TimelineEvent(
-        .detail, "The orchestrator makes the task \(shortName(of: task)): the service \(message).",
+        .detail, EventMessage(.taskCreated, shortName(of: task), need),
         because: task.serviceID.map { [.init(.size, $0)] } ?? [])
     }
     let reason = replacementReason(for: new.tasks[previousTask.id]?.value ?? previousTask)
     return TimelineEvent(
-      .news, "The orchestrator makes a new \(shortName(of: task)), because \(reason.words).", because: reason.causes)
+      .news, EventMessage(.taskReplaced, shortName(of: task), reason.message), because: reason.causes)
   }
 
   private func replacementReason(for task: SwarmTask) -> ReplacementReason {
-    if task.status.state.isTerminal { return ("the last one has ended", [.init(.end, task.id)]) }
-    guard let id = task.serviceID else { return ("it is not needed", []) }
-    guard let service = new.services[id]?.value else { return ("its service is gone", [.init(.size, id)]) }
+    if task.status.state.isTerminal { return (EventMessage(.lastTaskEnded), [.init(.end, task.id)]) }
+    guard let id = task.serviceID else { return (EventMessage(.notNeeded), []) }
+    guard let service = new.services[id]?.value else { return (EventMessage(.serviceGone), [.init(.size, id)]) }
     if let member = task.nodeID {
       let node = new.nodes[member]?.value
       let name = nodeName(of: member)
-      if node?.spec.availability == .drain { return ("\(name) is drained", [.init(.availability, name)]) }
-      if node?.isDownOrDrained ?? true { return ("\(name) is \(node == nil ? "gone" : "Down")", [.init(.down, name)]) }
+      if node?.spec.availability == .drain { return (EventMessage(.nodeDrained, name), [.init(.availability, name)]) }
+      if node?.isDownOrDrained ?? true {
+        return (EventMessage(node == nil ? .nodeGone : .nodeDown, name), [.init(.down, name)])
+      }
     }
-    if task.desiredState == .remove { return ("the service has more tasks than it wants", [.init(.size, id)]) }
-    if task.specVersion != service.specVersion { return ("the service has changed", [.init(.spec, id)]) }
-    return ("the service does not need it there", [])
+    if task.desiredState == .remove { return (EventMessage(.tooManyTasks), [.init(.size, id)]) }
+    if task.specVersion != service.specVersion { return (EventMessage(.specChanged), [.init(.spec, id)]) }
+    return (EventMessage(.notNeededThere), [])
   }
 
   private func makeChangeEvents(for task: SwarmTask, from oldTask: SwarmTask) -> [TimelineEvent] {
@@ -69,23 +71,22 @@ extension StoreDiffEventBuilder {
     var result: [TimelineEvent] = []
     if oldTask.nodeID == nil, task.nodeID != nil {
       let preferences = task.spec.placement?.preferences ?? []
-      let rule = preferences.isEmpty ? "" : "spreads over \(preferences.englishList), and then "
-      result.append(
-        TimelineEvent(
-          .detail,
-          "The scheduler places \(shortName(of: task)) on \(node). Among the nodes that fit, it \(rule)prefers those with the "
-            + "fewest tasks of the service."))
+      let rule = preferences.isEmpty ? EventMessage(.prefers) : EventMessage(.spreadsAndPrefers, preferences)
+      result.append(TimelineEvent(.detail, EventMessage(.taskPlaced, shortName(of: task), node, rule)))
     }
     if task.isStuck, task.status.error != oldTask.status.error {
-      result.append(TimelineEvent(.news, "\(shortName(of: task)) stays pending: \(task.status.error)."))
+      result.append(TimelineEvent(.news, EventMessage(.taskPending, shortName(of: task), task.status.error)))
     }
     if task.status.state != oldTask.status.state, let step = makeStateChangeEvent(for: task, from: oldTask, on: node) {
       result.append(step)
     }
     if oldTask.desiredState <= .complete, task.desiredState > .complete, !task.status.state.isTerminal {
       let reason = replacementReason(for: task)
-      let text = "\(shortName(of: task))\(node.isEmpty ? "" : " on \(node)") is to stop, because \(reason.words)."
-      result.append(TimelineEvent(.detail, text, about: node.isEmpty ? [] : [node], because: reason.causes))
+      let message =
+        node.isEmpty
+        ? EventMessage(.unplacedTaskToStop, shortName(of: task), reason.message)
+        : EventMessage(.taskToStop, shortName(of: task), node, reason.message)
+      result.append(TimelineEvent(.detail, message, about: node.isEmpty ? [] : [node], because: reason.causes))
     }
     return result
   }
@@ -97,21 +98,20 @@ extension StoreDiffEventBuilder {
     let restart = outage && oldTask.status.state >= .starting ? [TimelineEvent.EventReference(.off, node)] : []
     switch task.status.state {
     case .preparing:
-      return TimelineEvent(.detail, "\(node) fetches \(task.spec.image) and makes a container for \(label).")
+      return TimelineEvent(.detail, EventMessage(.taskPreparing, node, task.spec.image, label))
     case .ready where task.desiredState == .ready:
-      return TimelineEvent(.detail, "\(label) is ready. It waits for the old task to stop, and for any restart delay.")
+      return TimelineEvent(.detail, EventMessage(.taskReady, label))
     case .starting:
-      return TimelineEvent(.detail, "\(node) starts \(label), and waits for its health check if it has one.")
-    case .running: return TimelineEvent(.news, "\(label) runs on \(node).", about: [node])
+      return TimelineEvent(.detail, EventMessage(.taskStarting, node, label))
+    case .running: return TimelineEvent(.news, EventMessage(.taskRunning, label, node), about: [node])
     case .complete:
-      return TimelineEvent(.news, "\(label) on \(node) ends with exit code 0.", keys: end, because: restart)
-    case .shutdown: return TimelineEvent(.detail, "\(label) has stopped.", keys: end)
-    case .orphaned: return TimelineEvent(.detail, "\(label) is given up: \(node) is not expected back.", keys: end)
+      return TimelineEvent(.news, EventMessage(.taskComplete, label, node), keys: end, because: restart)
+    case .shutdown: return TimelineEvent(.detail, EventMessage(.taskStopped, label), keys: end)
+    case .orphaned: return TimelineEvent(.detail, EventMessage(.taskOrphaned, label, node), keys: end)
     case .failed, .rejected:
-      let verb = task.status.state == .failed ? "fails" : "is rejected"
       let isUnfit = task.status.error == "assigned node no longer meets constraints"
       return TimelineEvent(
-        .failure, "\(label) \(verb) on \(node): \(task.status.error).\(lastLogLineMessage(of: task))",
+        .failure, failureMessage(of: task, on: node),
         about: [node] + [task.serviceID?.description].compactMap { $0 }, keys: end,
         because: isUnfit ? [.init(.labels, node)] : restart)
     case .new, .pending, .assigned, .accepted, .ready, .remove: return nil
@@ -122,11 +122,20 @@ extension StoreDiffEventBuilder {
     task.nodeID.flatMap { roster.host(of: $0, in: new, world: world) }
   }
 
-  private func lastLogLineMessage(of task: SwarmTask) -> String {
+  private func failureMessage(of task: SwarmTask, on node: String) -> EventMessage {
+    let hasFailed = task.status.state == .failed
+    let label = shortName(of: task)
+    guard let line = lastLogLine(of: task) else {
+      return EventMessage(hasFailed ? .taskFailed : .taskRejected, label, node, task.status.error)
+    }
+    return EventMessage(hasFailed ? .taskFailedWithLog : .taskRejectedWithLog, label, node, task.status.error, line)
+  }
+
+  private func lastLogLine(of task: SwarmTask) -> String? {
     guard let host = host(of: task),
       let log = world[host].containerID(of: task.id).flatMap({ world[host].engine.container($0)?.log }),
       let line = log.retainedLines(fromLineNumber: max(0, log.endNumber - 1)).last?.text.trimmed(), !line.isEmpty
-    else { return "" }
-    return " Its log ends with “\(line.prefix(200))”."
+    else { return nil }
+    return String(line.prefix(200))
   }
 }

@@ -32,28 +32,32 @@ struct StoreDiffEventBuilder {
     guard let known = node ?? oldNode, known.description != nil else { return [] }
     let name = nodeName(of: known.id)
     guard let node else {
-      return [TimelineEvent(.news, "\(name) is removed from the swarm.", about: [name], keys: [.init(.down, name)])]
+      return [TimelineEvent(.news, EventMessage(.nodeRemoved, name), about: [name], keys: [.init(.down, name)])]
     }
     guard let oldNode, oldNode.description != nil else {
-      return [TimelineEvent(.news, "\(name) joins the swarm as a \(node.role.apiName).", about: [name])]
+      return [TimelineEvent(.news, EventMessage(.nodeJoins, name, roleName(of: node)), about: [name])]
     }
     var result =
       oldNode.status.state == node.status.state
       ? [] : [makeStatusEvent(for: node, name: name, previousState: oldNode.status.state)]
     if oldNode.role != node.role {
-      result.append(TimelineEvent(.news, "\(name) becomes a \(node.role.apiName).", keys: [.init(.labels, name)]))
+      result.append(
+        TimelineEvent(.news, EventMessage(.roleChanged, name, roleName(of: node)), keys: [.init(.labels, name)]))
     }
     if oldNode.spec.availability != node.spec.availability {
-      let text = "\(name) is set to \(node.spec.availability.apiName): \(node.spec.availability.meaning)."
-      result.append(TimelineEvent(.deploy, text, keys: [.init(.availability, name)]))
+      let message = EventMessage(
+        .availabilityChanged, name, node.spec.availability.apiName, node.spec.availability.meaning)
+      result.append(TimelineEvent(.deploy, message, keys: [.init(.availability, name)]))
     }
     if oldNode.spec.annotations.labels != node.spec.annotations.labels {
       let labels = node.spec.annotations.labels.map { "\($0.key)=\($0.value)" }
-      let text = labels.isEmpty ? "\(name) has no labels any more." : "\(name) is labelled \(labels.englishList)."
-      result.append(TimelineEvent(.news, text, keys: [.init(.labels, name)]))
+      let message = labels.isEmpty ? EventMessage(.labelsRemoved, name) : EventMessage(.labelled, name, labels)
+      result.append(TimelineEvent(.news, message, keys: [.init(.labels, name)]))
     }
     return result.addingSubjects([name])
   }
+
+  private func roleName(of node: Node) -> EventMessage { EventMessage(node.role == .manager ? .manager : .worker) }
 
   private func makeStatusEvent(for node: Node, name: String, previousState: NodeState) -> TimelineEvent {
     let election = new.cluster.map { [TimelineEvent.EventReference(.leader, $0.value.id)] } ?? []
@@ -63,14 +67,14 @@ struct StoreDiffEventBuilder {
         world.faultEventsCausingUnreachability(of: $0)
       }
       return TimelineEvent(
-        .failure, "The leader marks \(name) Down: no heartbeat has come in time.", keys: [.init(.down, name)],
+        .failure, EventMessage(.markedDown, name), keys: [.init(.down, name)],
         because: (failures ?? []) + (previousState == .unknown ? election : []))
     case .ready where previousState == .down:
-      return TimelineEvent(.repair, "\(name) reports to the leader, and is Ready again.")
-    case .ready: return TimelineEvent(.detail, "\(name) reports to the leader, and is Ready.")
+      return TimelineEvent(.repair, EventMessage(.readyAgain, name))
+    case .ready: return TimelineEvent(.detail, EventMessage(.nodeReady, name))
     case .unknown:
-      return TimelineEvent(.detail, "The new leader calls \(name) Unknown until it reports.", because: election)
-    case .disconnected: return TimelineEvent(.detail, "\(name) has lost its session with the leader.")
+      return TimelineEvent(.detail, EventMessage(.nodeUnknown, name), because: election)
+    case .disconnected: return TimelineEvent(.detail, EventMessage(.sessionLost, name))
     }
   }
 
@@ -81,26 +85,28 @@ struct StoreDiffEventBuilder {
     let size = TimelineEvent.EventReference(.size, id)
     let spec = TimelineEvent.EventReference(.spec, id)
     guard let service else {
-      return [TimelineEvent(.deploy, "Service \(name) is removed.", about: ["\(id)"], keys: [size])]
+      return [TimelineEvent(.deploy, EventMessage(.serviceRemoved, name), about: ["\(id)"], keys: [size])]
     }
     let after = service.spec.value
     guard let oldService else {
-      let count = after.replicas.map { $0 == 1 ? "1 task" : "\($0) tasks" } ?? "on each node a task"
-      let text = "Service \(name) is created: \(count) of \(after.task.image)."
-      return [TimelineEvent(.deploy, text, about: ["\(id)"], keys: [size, spec])]
+      let count = after.replicas.map { $0 == 1 ? EventMessage(.oneTask) : EventMessage(.tasks, Int(clamping: $0)) }
+      let message = EventMessage(.serviceCreated, name, count ?? EventMessage(.taskOnEachNode), after.task.image)
+      return [TimelineEvent(.deploy, message, about: ["\(id)"], keys: [size, spec])]
     }
     let before = oldService.spec.value
     var result: [TimelineEvent] = []
     if let from = before.replicas, let to = after.replicas, from != to {
-      result.append(TimelineEvent(.deploy, "Service \(name) is scaled from \(from) to \(to).", keys: [size]))
+      result.append(
+        TimelineEvent(.deploy, EventMessage(.serviceScaled, name, Int(clamping: from), Int(clamping: to)), keys: [size])
+      )
     }
     let status = service.updateStatus?.state == oldService.updateStatus?.state ? nil : service.updateStatus
     let changes = after.describeChanges(from: before)
     if !changes.isEmpty {
-      let verb = status?.state == .rollbackStarted ? "is rolled back" : "is changed"
+      let kind: EventMessage.Kind = status?.state == .rollbackStarted ? .serviceRolledBack : .serviceChanged
       result.append(
         TimelineEvent(
-          .deploy, "Service \(name) \(verb): \(changes.englishList).", keys: [spec],
+          .deploy, EventMessage(kind, name, changes), keys: [spec],
           because: status?.failedTaskKeys ?? [])
       )
     }
@@ -109,27 +115,30 @@ struct StoreDiffEventBuilder {
   }
 
   private func makeUpdateEvent(for status: UpdateStatus, of service: Service) -> TimelineEvent? {
-    let what = "The \(status.state.apiName.hasPrefix("rollback") ? "rollback" : "update") of \(service.name)"
+    let what = EventMessage([.rollbackPaused, .rollbackCompleted].contains(status.state) ? .rollback : .update)
     switch status.state {
     case .updating:
       let config = service.spec.value.update ?? UpdateConfig()
-      let pace = config.parallelism == 0 ? "all tasks at once" : "\(config.parallelism) at a time"
-      return TimelineEvent(.news, "\(what) begins: \(pace), \(config.order.apiName).")
+      let pace =
+        config.parallelism == 0
+        ? EventMessage(.allAtOnce) : EventMessage(.someAtATime, Int(clamping: config.parallelism))
+      return TimelineEvent(.news, EventMessage(.updateBegins, what, service.name, pace, config.order.apiName))
     case .paused, .rollbackPaused:
       return TimelineEvent(
-        .failure, "\(what) is paused, because a new task has failed.", because: status.failedTaskKeys)
-    case .completed, .rollbackCompleted: return TimelineEvent(.deploy, "\(what) is complete.")
+        .failure, EventMessage(.updatePaused, what, service.name), because: status.failedTaskKeys)
+    case .completed, .rollbackCompleted:
+      return TimelineEvent(.deploy, EventMessage(.updateComplete, what, service.name))
     case .unknown, .rollbackStarted: return nil
     }
   }
 }
 
 extension Availability {
-  fileprivate var meaning: String {
+  fileprivate var meaning: EventMessage {
     switch self {
-    case .active: "it takes new tasks, but none moves to it for that"
-    case .pause: "it keeps its tasks and takes no new ones"
-    case .drain: "its tasks have to leave"
+    case .active: EventMessage(.whenActive)
+    case .pause: EventMessage(.whenPaused)
+    case .drain: EventMessage(.whenDrained)
     }
   }
 }
@@ -146,19 +155,21 @@ extension UpdateStatus {
 
 extension ServiceSpec {
   /// Describes the changes from an older spec that affect the service's tasks.
-  fileprivate func describeChanges(from old: ServiceSpec) -> [String] {
+  fileprivate func describeChanges(from old: ServiceSpec) -> [EventMessage] {
     let was = old.task.container
     let now = task.container
-    let parts: [(isChanged: Bool, words: String)] = [
-      (was?.image != now?.image, "image \(task.image)"), (was?.env != now?.env, "its environment"),
-      (was?.command != now?.command || was?.args != now?.args, "its command"),
-      (was?.secrets != now?.secrets, "its secrets"), (was?.configs != now?.configs, "its configs"),
-      (was?.mounts != now?.mounts, "its mounts"), (was?.healthcheck != now?.healthcheck, "its health check"),
-      (old.task.placement?.constraints ?? [] != task.placement?.constraints ?? [], "its constraints"),
-      (old.task.resources != task.resources, "its resources"), (old.joinedNetworks != joinedNetworks, "its networks"),
-      (old.endpoint != endpoint, "its ports"), (old.task.forceUpdate != task.forceUpdate, "a forced restart"),
+    let parts: [(isChanged: Bool, kind: EventMessage.Kind)] = [
+      (was?.image != now?.image, .image), (was?.env != now?.env, .environment),
+      (was?.command != now?.command || was?.args != now?.args, .command),
+      (was?.secrets != now?.secrets, .secrets), (was?.configs != now?.configs, .configs),
+      (was?.mounts != now?.mounts, .mounts), (was?.healthcheck != now?.healthcheck, .healthCheck),
+      (old.task.placement?.constraints ?? [] != task.placement?.constraints ?? [], .constraints),
+      (old.task.resources != task.resources, .resources), (old.joinedNetworks != joinedNetworks, .networks),
+      (old.endpoint != endpoint, .ports), (old.task.forceUpdate != task.forceUpdate, .forcedRestart),
     ]
-    let named = parts.filter(\.isChanged).map(\.words)
-    return named.isEmpty && old.task != task ? ["the settings of its tasks"] : named
+    let named = parts.filter(\.isChanged).map {
+      $0.kind == .image ? EventMessage(.image, task.image) : EventMessage($0.kind)
+    }
+    return named.isEmpty && old.task != task ? [EventMessage(.taskSettings)] : named
   }
 }

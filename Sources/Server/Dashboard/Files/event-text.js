@@ -1,32 +1,14 @@
-// Translates the sentences of the event feed, which the lab writes in English.
-import { koreanEventPhrases, koreanEventSentences } from './korean-events.js';
+// Translates the events of the feed by their kind.
+import { koreanEventMessages } from './korean-events.js';
 import { language } from './language.js';
 
-const eventSentenceRules = compileEventTemplates(koreanEventSentences);
-const eventPhraseRules = compileEventTemplates(koreanEventPhrases);
-
-export const eventText = event => translateSentence(event.text);
-
-// Returns a sentence in the page's language, or unchanged if no template matches it.
-export function translateSentence(english) {
-  return language() === 'ko' ? applyEventRules(eventSentenceRules, english) : english;
+// Returns the text of an event or a note in the page's language, or in English if its kind has no translation.
+export function eventText({ text, message }) {
+  return language() === 'ko' && koreanEventMessages[message?.kind] ? koreanEventArgument(message) : text;
 }
 
-function compileEventTemplates(templates) {
-  return Object.entries(templates).map(([english, korean]) => {
-    const source = english.replace(/[.()]/g, '\\$&')
-      .replace(/\{(\w+)\}/g, (_, name) => `(?<${name}>${/^(text|phrase|list)/.test(name) ? '.+?' : '\\S+'})`);
-    return { pattern: new RegExp(`^${source}$`, 's'), korean };
-  });
-}
-
-function applyEventRules(rules, english) {
-  const rule = rules.find(({ pattern }) => pattern.test(english));
-  if (!rule) return english;
-  const values = rule.pattern.exec(english).groups;
-  const translatePhrase = phrase => applyEventRules(eventPhraseRules, phrase);
-  return rule.korean.replace(/\{(\w+)\}/g, (_, name) => {
-    if (name.startsWith('list')) return values[name].split(/, | and /).map(translatePhrase).join(', ');
-    return name.startsWith('phrase') ? translatePhrase(values[name]) : values[name];
-  });
+function koreanEventArgument(value) {
+  if (Array.isArray(value)) return value.map(koreanEventArgument).join(', ');
+  if (typeof value !== 'object') return value;
+  return koreanEventMessages[value.kind].replace(/\{(\w+)\}/g, (_, name) => koreanEventArgument(value.arguments[name]));
 }

@@ -42,14 +42,14 @@ async function join(event) {
     await delay(1000 + 2000 * Math.random());
     answer = await requestJSON(location.pathname, body);
   }
-  updateJoinForm({ isJoining: false, message: answer.message ?? '' });
+  updateJoinForm({ isJoining: false, message: answer.label ?? answer.message ?? '', number: answer.number });
   if (!answer.lab) return;
   saveSetting(joinPath, JSON.stringify([...joinedLabs(), answer]));
   location.assign(answer.lab);
 }
 
 function updateJoinForm(changes) {
-  const { offeredLabs, message, isJoining } = Object.assign(joinState, changes);
+  const { offeredLabs, message, number, isJoining } = Object.assign(joinState, changes);
   document.title = `${t('Join the class')} · swarmlab`;
   patch(byId('class'),
     el('h1', {}, t('Join the class')),
@@ -61,12 +61,7 @@ function updateJoinForm(changes) {
       el('p', { class: 'callout' },
         t('Your teacher sees your terminal: the commands that you run and their output, and also your answers and progress. Type no real passwords.')),
       el('button', { id: 'join', class: 'primary', disabled: isJoining }, t('Join'))),
-    el('p', { id: 'message', class: 'bad', role: 'alert' }, translateJoinError(message)));
-}
-
-// The server's messages have at most one number, which is a placeholder in their translations.
-function translateJoinError(message) {
-  return t(message.replace(/\d+/, '{number}'), { number: message.match(/\d+/)?.[0] });
+    el('p', { id: 'message', class: 'bad', role: 'alert' }, t(message, { number })));
 }
 
 byId('header').append(el('span', { class: 'brand' }, 'swarmlab'), preferenceSwitches());

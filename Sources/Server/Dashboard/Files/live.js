@@ -97,7 +97,9 @@ class Dashboard {
     this.#nodes.clear();
     this.#tellDesk(scene);
     patch(byId('notice'));
-    board.remarks = ['Replaying what happened before the dashboard was opened…'];
+    board.remarks = [{
+      text: 'Replaying what happened before the dashboard was opened…', message: { kind: 'replayingHistory' },
+    }];
     board.seek(null);
     this.#past?.abort();
     this.#past = new AbortController();
@@ -105,7 +107,10 @@ class Dashboard {
       .catch(() => ({ message: 'the lab did not answer' }));
     if (board.film !== film) return;
     if (past.frames) film.prepend(past.frames);
-    board.remarks = past.remarks ?? [`Could not load earlier events: ${past.message}.`];
+    board.remarks = past.notes ?? [{
+      text: `Could not load earlier events: ${past.message}.`,
+      message: { kind: 'historyNotLoaded', arguments: { error: past.message } },
+    }];
     board.redraw();
   }
 

@@ -20,7 +20,7 @@ class ReportPage {
     const board = this.#board;
     board.film = new Film(history.frames);
     board.film.end = history.until;
-    board.remarks = history.remarks;
+    board.remarks = history.notes;
     board.name(history);
     this.#presenter = new Presenter(board, null, history);
     onLanguageChange(() => this.#drawControls());

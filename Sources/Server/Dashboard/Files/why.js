@@ -1,6 +1,6 @@
 // The side panel: the lab's events, or the details and events of the selected node, service or task.
 import { el } from './dom.js';
-import { eventText, translateSentence } from './event-text.js';
+import { eventText } from './event-text.js';
 import { countUpTo } from './film.js';
 import { iconButton } from './icons.js';
 import { t } from './language.js';
@@ -14,7 +14,7 @@ const eventListLimit = 60;
 export function whyView(board, picture) {
   return [
     board.chosen ? selectionView(board, picture) : recentEventsView(board),
-    el('p', { class: 'muted' }, board.remarks.map(translateSentence).join(' ')),
+    el('p', { class: 'muted' }, board.remarks.map(eventText).join(' ')),
   ];
 }
 

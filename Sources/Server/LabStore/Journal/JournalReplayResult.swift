@@ -1,5 +1,6 @@
 import OSSupport
 import SimBase
+import Timeline
 
 /// A lab's stored history since its machines last booted. It consists of the state at that boot and all later inputs.
 /// The period between two boots is called an *epoch*.
@@ -15,8 +16,7 @@ package struct LabHistorySinceBoot {
   /// The digests of the blobs that the initial state refers to.
   let startBodies: Set<[UInt8]>
 
-  package static let journalFullNotice: String =
-    "The history ends where the journal reached its limit of \(InputLimits.historyBytes >> 20) MiB. `stop` and `up` begin a new one."
+  package static let journalFullNotice: EventMessage = EventMessage(.journalFull, InputLimits.historyBytes >> 20)
 
   /// Returns the folder that contains the journal: the path itself, or the parent of the file at that path.
   package static func findLabFolder(of path: String) throws(LabError) -> String {
@@ -85,6 +85,6 @@ public struct JournalReplayResult: Sendable {
       .replay(past.journal.records, until: .zero)
     return JournalReplayResult(
       inputs: past.journal.records.count, end: world.now(), traceHash: world.eventTraceHash(), seed: plan.seed,
-      shortfall: past.journal.isFull ? LabHistorySinceBoot.journalFullNotice : nil)
+      shortfall: past.journal.isFull ? LabHistorySinceBoot.journalFullNotice.english : nil)
   }
 }
