@@ -121,15 +121,22 @@ extension Engine {
     case "kill" where arguments.dropFirst().first == "-0":
       return ProcessListing(rows: visibleProcesses(in: container), files: FileTree()).probe(arguments.dropFirst(2))
     case "apk", "apt", "apt-get":
-      return runPackageManager(named: name, arguments: arguments.dropFirst(), of: containerNumber, at: now)
+      var files = checkOutFiles(of: containerNumber, at: now)
+      defer { checkInFiles(files, of: containerNumber, at: now) }
+      return SimulatedPackageManager.runCommandLine(named: name, arguments: arguments.dropFirst(), on: &files, at: now)
     case "ip", "ifconfig", "route", "arp":
-      if let refusal = networkChangeError(arguments, of: containerNumber) {
+      if let refusal = InterfaceListing.networkChangeError(arguments, capabilities: container.host.value.capabilities) {
         return BuiltinCommandResult(code: 1, error: refusal)
       }
     default: break
     }
     guard let tool = InspectionTool(rawValue: name) else {
-      return simulateKnownHealthCheck(arguments, of: containerNumber)
+      let addresses = container.endpoints.compactMap { $0.address?.description }
+      return ServerHealthCommand(
+        commandLine: arguments, isUp: isServingRequests(containerNumber),
+        ownNames: [container.hostname, container.name] + addresses,
+        listeningPorts: listeningPorts(of: containerNumber).map(\.number)
+      ).run()
     }
     // A health check must not fail because of what the lab lacks. Without a result, it follows the server's state.
     let isHealthCheck = owner == .probe(containerNumber)
@@ -165,25 +172,6 @@ extension Engine {
     }
   }
 
-  private mutating func runPackageManager(
-    named name: String, arguments: ArraySlice<String>, of containerNumber: ContainerNumber, at now: Instant
-  ) -> BuiltinCommandResult {
-    let tool: PackageCommand.Tool = name == "apk" ? .apk : .apt
-    let command: PackageCommand
-    do { command = try PackageCommand(tool, arguments: arguments) } catch {
-      let reason: String = if case .unknown = error { tool.syntax.explain(error) } else { error.text }
-      return BuiltinCommandResult(code: 1, error: "\(name): \(reason)\n")
-    }
-    var files = checkOutFiles(of: containerNumber, at: now)
-    defer { checkInFiles(files, of: containerNumber, at: now) }
-    do {
-      let output = try SimulatedPackageManager.run(command, on: &files, at: now)
-      return BuiltinCommandResult(output: output, error: command.warnings.map { "swarmlab: \($0)\n" }.joined())
-    } catch {
-      return BuiltinCommandResult(code: 1, error: "\(name): \(SimulatedPackageManager.listPath): \(error.message)\n")
-    }
-  }
-
   private func runInspectionTool(
     _ tool: InspectionTool, command: ExternalCommand, of containerNumber: ContainerNumber, at now: Instant
   ) throws(ToolArgumentError) -> BuiltinCommandResult {
@@ -193,8 +181,13 @@ extension Engine {
       ProcessListing(rows: visibleProcesses(in: container), files: container.files ?? FileTree())
     }
     var kernel: ContainerProcfsGenerator { procfsInfo(of: containerNumber, at: now) }
+    var network: InterfaceListing {
+      InterfaceListing(
+        interfaces: networkInterfaces(of: container, containerNumber: containerNumber),
+        isBusybox: (memory.personas[container.image]?.value.toolbox ?? .busybox) == .busybox)
+    }
     switch tool {
-    case .hostname: return runHostname(options, in: container)
+    case .hostname: return InspectionTool.runHostname(options, in: container)
     case .ps: return try processes.runPs(options)
     case .pgrep: return processes.runPgrep(options)
     case .pidof: return processes.runPidof(options)
@@ -209,35 +202,18 @@ extension Engine {
       let minutes = now.nanoseconds / 60_000_000_000
       return BuiltinCommandResult(output: " up \(minutes) min,  load average: 0.00, 0.00, 0.00\n")
     case .df: return BuiltinCommandResult(output: MountTable(kernel).formatDfOutput(options, in: command.directory))
-    case .free: return BuiltinCommandResult(output: Self.formatFreeOutput(options, totalBytes: kernel.memory))
+    case .free: return BuiltinCommandResult(output: InspectionTool.formatFreeOutput(options, totalBytes: kernel.memory))
     case .mount:
       if !options.operands.isEmpty { throw .notModelled("mounting a file system") }
       return BuiltinCommandResult(output: MountTable(kernel).formatMountOutput(options))
-    case .ip: return try runIP(options, of: containerNumber)
-    case .ifconfig: return runIfconfig(options, of: containerNumber)
-    case .netstat where options.hasOption("r"), .route: return runRoute(options, of: containerNumber)
+    case .ip: return try network.runIP(options)
+    case .ifconfig: return network.runIfconfig(options)
+    case .netstat where options.hasOption("r"), .route: return network.runRoute(options)
     case .arp: throw .notModelled("the neighbour table")
     case .netstat, .ss:
       let sockets = listeningPorts(of: containerNumber).map { NetstatRow($0.number, $0.transport) }
       return BuiltinCommandResult(output: try NetstatRow.formatListing(of: sockets, as: tool, options: options))
     }
-  }
-
-  private func runHostname(_ options: ParsedToolArguments, in container: Container) -> BuiltinCommandResult {
-    if !options.operands.isEmpty {
-      let reason = container.host.value.isPrivileged ? "not modelled" : "Operation not permitted"
-      return BuiltinCommandResult(code: 1, error: "hostname: sethostname: \(reason)\n")
-    }
-    let labels = "\(container.hostname).\(container.config.value.domainname)".split(separator: ".")
-    let text: String =
-      switch options.parsedOptions.last?.name {
-      case "i", "I": container.endpoints.compactMap { $0.address?.description }.joined(separator: " ")
-      case "s": labels.prefix(1).joined()
-      case "f": labels.joined(separator: ".")
-      case "d": labels.dropFirst().joined(separator: ".")
-      default: container.hostname
-      }
-    return BuiltinCommandResult(output: text + "\n")
   }
 
   /// Returns the processes in a container's PID namespace, which it may share with others (`--pid container:…`).
@@ -252,21 +228,5 @@ extension Engine {
       }
     }
     return rows
-  }
-
-  private static func formatFreeOutput(_ options: ParsedToolArguments, totalBytes: UInt64) -> String {
-    let unit = options.parsedOptions.last?.name ?? "k"
-    let shift = ["b": 0, "m": 20, "g": 30][unit] ?? 10
-    func formatRow(_ title: String, _ sizes: [UInt64]) -> String {
-      let cells = sizes.map {
-        options.hasOption("h") ? MountTable.humanReadableSize(kibibytes: Int64($0 >> 10)) : String($0 >> shift)
-      }
-      return title.padded(to: 7) + cells.map { " " + $0.rightAligned(toWidth: 11) }.joined() + "\n"
-    }
-    let used = totalBytes / 5
-    let cache = totalBytes / 10
-    return "              total        used        free      shared  buff/cache   available\n"
-      + formatRow("Mem:", [totalBytes, used, totalBytes - used - cache, 0, cache, totalBytes - used])
-      + formatRow("Swap:", [0, 0, 0])
   }
 }

@@ -111,7 +111,7 @@ extension Engine {
       if !config.behavesAsInFormat1, !runsOnRealDocker(containerNumber) {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.
-        let verdict = Shared(SimulatedProgram(ending: .exit(fallbackHealthExitCode(of: containerNumber))))
+        let verdict = Shared(SimulatedProgram(ending: .exit(isServingRequests(containerNumber) ? 0 : 1)))
         if case .program(let program) = launch, setting.persona.value.isServerProgram(program) {
           launch = .program(verdict)
         }

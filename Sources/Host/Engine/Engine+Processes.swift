@@ -28,7 +28,7 @@ extension Engine {
           let error = parseReverseProxyConfig(of: number)?.error
         {
           writeProcessOutput(
-            Array("nginx: \(error.replacing(" 1#1:", with: ""))\n".utf8), to: .error, of: owner, at: now, into: &out)
+            Array(Nginx.testOutput(forError: error).utf8), to: .error, of: owner, at: now, into: &out)
           // A failed `nginx -s reload` in a script next to a running nginx must not stop the container.
           if case .main = owner, action == .checkProxy(reloads: true) { continue }
           _ = performProcessAction(.exit(1), of: owner, at: now, into: &out)

@@ -82,17 +82,7 @@ extension Engine {
       ["", "0", "root"].contains(user),
       readFile(at: "/etc/nginx/nginx.conf", in: containerNumber)?.includes("_temp_path") != true
     else { return nil }
-    func isWritable(_ path: String) -> Bool {
-      !host.isReadOnly
-        || container.mounts.contains { !$0.isReadOnly && path.hasPrefix(FileTree.normalizedPath($0.target)) }
-    }
-    let cache = "/var/cache/nginx/client_temp"
-    if !isWritable(cache) { return "mkdir() \"\(cache)\" failed (30: Read-only file system)" }
-    if !host.capabilities.contains(.changeOwner) {
-      return "chown(\"\(cache)\", 101) failed (1: Operation not permitted)"
-    }
-    return ["/run", "/var/run"].contains(where: isWritable)
-      ? nil : "open() \"/run/nginx.pid\" failed (30: Read-only file system)"
+    return Nginx.temporaryFileError(host: host, mounts: container.mounts)
   }
 
   /// Returns the configuration that a container's reverse proxy has currently loaded.

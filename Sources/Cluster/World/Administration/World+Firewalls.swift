@@ -9,6 +9,28 @@ import SwarmNode
 extension World {
   private static let firewalldLink: String = "/etc/systemd/system/multi-user.target.wants/firewalld.service"
 
+  mutating func runFirewallProgram(of tool: FirewallTool, _ command: NodeAdminCommand) throws(NodeAdminCommandError)
+    -> NodeAdminCommandResult
+  {
+    let host = command.host
+    // A fault that closes a port makes firewalld appear to be running.
+    let hasClosedPort = faults.active.contains { $0.fault.closedPort != nil && $0.fault.hosts == [host] }
+    var firewall = FirewallSettings(
+      isRunning: faults.contains(.firewall(host, tool)) || tool == .firewalld && hasClosedPort,
+      activeRules: readFirewallRules(at: tool.activePath, on: host),
+      permanentRules: readFirewallRules(at: tool.permanentPath, on: host))
+    let reply = tool == .ufw ? try UFW.run(command, on: &firewall) : try FirewallCmd.run(command, on: &firewall)
+    for change in firewall.changes {
+      switch change {
+      case .setRunning(let isOn): setFirewall(tool, isOn: isOn, on: host)
+      case .activate(let rules, let added): activateFirewallRules(rules, of: tool, on: host, newlyAdded: added)
+      case .savePermanently(let rules): saveFirewallRules(rules, at: tool.permanentPath, on: host)
+      case .reload: reloadFirewall(tool, on: host)
+      }
+    }
+    return reply
+  }
+
   func readFirewallRules(at path: String, on host: HostID) -> [FirewallRule] {
     let usual = path.includes("firewalld") ? ["dhcpv6-client", "ssh"] : []
     return self[host].engine.machineFiles.firewallRules(at: path)

@@ -3,48 +3,12 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// Simulates `systemctl` and `service` for a node's units. Source: systemd 252 with Docker's `docker.service`.
+/// Starts and stops a node's units, as `systemctl` asks.
 extension World {
-  private enum SystemdUnit {
-    case docker, containerd, nfs
-    case firewall(FirewallTool)
-
-    init?(_ name: String) {
-      switch name.replacing(".service", with: "") {
-      case "docker", "docker.socket": self = .docker
-      case "containerd": self = .containerd
-      case "nfs-kernel-server", "nfs-server": self = .nfs
-      case let name:
-        guard let tool = FirewallTool(rawValue: name) else { return nil }
-        self = .firewall(tool)
-      }
-    }
-  }
-
   mutating func runSystemctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult
   {
-    let options = command.arguments.filter { $0.first == "-" }
-    let plain = command.arguments.filter { $0.first != "-" }
-    let accepted: [String] = [
-      "--now", "-q", "--quiet", "--no-pager", "-l", "--full", "--no-ask-password", "--no-legend", "--no-wall",
-      "--plain",
-      "--system", "-a", "--all", "-f", "--force",
-    ]
-    if let other = options.first(where: { !accepted.contains($0) }) {
-      throw command.unsupportedError("the option \(other)", use: "leave it out")
-    }
-    let arguments = command.name == "service" ? Array(plain.reversed()) : plain
-    let verb = arguments.first ?? ""
-    if command.name == "service", command.arguments.count != 2 {
-      throw command.unsupportedError("this form", use: "name a unit and a verb, as in `service docker status`")
-    }
-    if ["reboot", "poweroff", "halt", "daemon-reload"].contains(verb), arguments.count > 1 {
-      throw command.makeError("Too many arguments.")
-    }
-    if verb == "edit" {
-      throw command.unsupportedError(
-        "`edit`", use: "write /etc/systemd/system/docker.service.d/override.conf with `cat`")
-    }
+    let systemctl = try Systemctl(command)
+    let verb = systemctl.verb
     if ["reboot", "poweroff", "halt"].contains(verb) {
       shutDownMachine(command.host, thenReboot: verb == "reboot")
       return NodeAdminCommandResult()
@@ -52,27 +16,24 @@ extension World {
     if verb == "daemon-reload" {
       return NodeAdminCommandResult(error: self[command.host].engine.unitFileGap.map { "swarmlab: \($0)\n" } ?? "")
     }
-    if arguments.count < 2 {
-      throw command.unsupportedError("this form", use: "name a unit, as in `systemctl status docker`")
-    }
     var reply = NodeAdminCommandResult()
-    for name in arguments.dropFirst() {
-      guard let unit = SystemdUnit(name) else {
+    for name in systemctl.unitNames {
+      guard let unit = Systemctl.Unit(name) else {
         throw command.makeError(
           "Unit \(name) not found. A node has docker, firewalld, ufw and nfs-server.", exitCode: 5)
       }
-      let one = try runSystemctlVerb(verb, on: unit, alsoStartsOrStops: options.contains("--now"), command: &command)
+      let one = try runSystemctlVerb(verb, on: unit, alsoStartsOrStops: systemctl.startsOrStopsNow, command: &command)
       if one.code == nil { return one }
       reply.output += one.output
       reply.error += one.error
       reply.code = one.code == 0 ? reply.code : one.code
     }
-    if verb != "status", options.contains("-q") || options.contains("--quiet") { reply.output = "" }
+    if verb != "status", systemctl.isQuiet { reply.output = "" }
     return reply
   }
 
   private mutating func runSystemctlVerb(
-    _ verb: String, on unit: SystemdUnit, alsoStartsOrStops isNow: Bool, command: inout NodeAdminCommand
+    _ verb: String, on unit: Systemctl.Unit, alsoStartsOrStops isNow: Bool, command: inout NodeAdminCommand
   )
     throws(NodeAdminCommandError) -> NodeAdminCommandResult
   {
@@ -82,7 +43,9 @@ extension World {
       let state = unitState(of: unit, on: host)
       return NodeAdminCommandResult(
         output: (verb == "status" ? "Active: " : "") + state + "\n", code: state == "active" ? 0 : 3)
-    case ("status", .docker): return systemctlStatusOfDocker(on: host)
+    case ("status", .docker):
+      return Systemctl.statusOfDocker(
+        state: unitState(of: .docker, on: host), journal: self[host].journal, hostname: self[host].hostname)
     case ("is-enabled", .firewall(.firewalld)) where !isFirewalldEnabled(on: host):
       return NodeAdminCommandResult(output: "disabled\n", code: 1)
     case ("is-enabled", _): return NodeAdminCommandResult(output: "enabled\n")
@@ -138,7 +101,7 @@ extension World {
     }
   }
 
-  private func unitState(of unit: SystemdUnit, on host: HostID) -> String {
+  private func unitState(of unit: Systemctl.Unit, on host: HostID) -> String {
     switch unit {
     case .docker:
       if case .failed? = self[host].journal.lastChange?.event { return "failed" }
@@ -147,29 +110,5 @@ extension World {
     case .nfs: return self[host].engine.exportedFolders.isEmpty ? "inactive" : "active"
     case .firewall(let tool): return faults.contains(.firewall(host, tool)) ? "active" : "inactive"
     }
-  }
-
-  private func systemctlStatusOfDocker(on host: HostID) -> NodeAdminCommandResult {
-    let state = unitState(of: .docker, on: host)
-    let (mark, detail) =
-      switch state {
-      case "active": ("●", "running")
-      case "failed": ("×", "Result: exit-code")
-      default: ("○", "dead")
-      }
-    let since = VirtualTimeEpoch.fixed.date(at: self[host].journal.lastChange?.instant ?? .zero).dateAndTime(
-      separator: " ")
-    let head = """
-      \(mark) docker.service - Docker Application Container Engine
-           Loaded: loaded (/lib/systemd/system/docker.service; enabled; preset: enabled)
-           Active: \(state) (\(detail)) since \(since) UTC
-             Docs: https://docs.docker.com
-
-
-      """
-    let lines = self[host].journal.entries.suffix(10).flatMap { $0.lines }.suffix(10)
-    return NodeAdminCommandResult(
-      output: head + lines.map { $0.formatted(hostname: self[host].hostname) }.joined(), code: state == "active" ? 0 : 3
-    )
   }
 }

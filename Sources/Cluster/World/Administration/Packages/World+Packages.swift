@@ -4,11 +4,7 @@ import Shell
 import SimBase
 import SimKernel
 import SwarmNode
-import Workloads
 
-/// Simulates a node's package manager, with which Docker is upgraded.
-///
-/// Source: docker/docs `content/manuals/engine/install/debian.md`.
 extension World {
   /// Returns the version that a node's engine runs, or will run when it starts.
   public func dockerVersion(of host: HostID) -> EngineVersion {
@@ -22,69 +18,16 @@ extension World {
     if command.progress != nil { return restartDockerAfterInstallation(&command) }
     let host: HostID = command.host
     let database = try NodePackageDatabase(files: self[host].engine.machineFiles, flags: plan.nodes[host.index].daemon)
-    switch (command.name, command.arguments.first { !$0.hasPrefix("-") }) {
-    case ("apt-cache", _), ("apt", "policy"):
-      return NodeAdminCommandResult(output: try database.describeVersions(command))
-    case ("apt", "list"): return NodeAdminCommandResult(output: try database.list(command))
-    case ("dpkg", _): return NodeAdminCommandResult(output: try database.runDpkg(command))
-    case ("apt-mark", _): return NodeAdminCommandResult(output: try runAptMark(command, in: database))
-    default: return try runAptGet(&command, in: database)
+    var apt = Apt(
+      command, database: database, files: files(of: host), isDiskFull: faults.contains(.fullDisk(host)), at: now)
+    var reply = try apt.run()
+    if let writes = apt.writes { applyFileChanges(writes, to: host) }
+    if apt.restartsDocker {
+      let restart = restartDockerAfterInstallation(&command)
+      reply.error += restart.error
+      reply.code = restart.code
     }
-  }
-
-  private mutating func runAptGet(_ command: inout NodeAdminCommand, in database: NodePackageDatabase)
-    throws(NodeAdminCommandError) -> NodeAdminCommandResult
-  {
-    let options: ParsedToolArguments = try command.parse(PackageCommand.Tool.apt.syntax)
-    if let setting = PackageCommand.unmodelledAptSetting(in: options) {
-      throw command.unsupportedError("the setting \(setting)", use: "leave it out")
-    }
-    let verb: String = options.operands.first ?? ""
-    let names: ArraySlice<String> = options.operands.dropFirst()
-    var reply = NodeAdminCommandResult(output: "Reading package lists...\n")
-    switch verb {
-    case "update", "clean", "autoclean":
-      if !names.isEmpty { throw AptTransaction.error("The \(verb) command takes no arguments") }
-      reply.output = verb == "update" ? "Hit:1 \(NodePackageDatabase.repository) trixie InRelease\n" + reply.output : ""
-    case "remove", "purge", "autoremove":
-      if let name = names.first(where: { database.isInstalled($0) || !DockerPackage.matching($0).isEmpty }) {
-        throw command.unsupportedError(
-          "removing \(name)", use: "`apt-get install docker-ce=VERSION` changes Docker's version without that")
-      }
-      reply.output += names.map { "Package '\($0)' is not installed, so not removed\n" }.joined()
-    case "install", "reinstall", "upgrade", "dist-upgrade", "full-upgrade":
-      let transaction = try AptTransaction(options, in: database)
-      let plan: String = reply.output + transaction.summary
-      if let refusal = transaction.refusal {
-        return NodeAdminCommandResult(output: plan, error: transaction.notices + refusal, code: 100)
-      }
-      if !options.hasOption("s") { reply = try install(transaction, in: database, command: &command) }
-      reply.output = plan + transaction.progress
-      reply.error = transaction.notices + reply.error
-    default:
-      throw command.unsupportedError(
-        "this form", use: "there are update, install and upgrade, `apt list` and `apt policy`")
-    }
-    if options.allValues(of: "q").count > 1, !options.hasOption("s") { reply.output = "" }
     return reply
-  }
-
-  private mutating func install(
-    _ transaction: AptTransaction, in database: NodePackageDatabase, command: inout NodeAdminCommand
-  ) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
-    if transaction.changes.isEmpty, transaction.newPackages.isEmpty { return NodeAdminCommandResult() }
-    let now: Instant = now
-    try changePackageFiles(of: command.host) { (files: inout FileTree) throws(FileError) in
-      try SimulatedPackageManager.install(transaction.newPackages, on: &files, at: now)
-      for change in transaction.changes {
-        try files.writeLines([change.version], to: change.package.versionPath, at: now)
-      }
-      if transaction.changedHolds.isEmpty { return }
-      try files.writeLines(
-        database.holds.filter { !transaction.changedHolds.contains($0) }, to: NodePackageDatabase.holdsPath, at: now)
-    }
-    return transaction.changes.contains { $0.package == .engine }
-      ? restartDockerAfterInstallation(&command) : NodeAdminCommandResult()
   }
 
   /// Does what the post-installation script of `docker-ce` does.
@@ -93,59 +36,5 @@ extension World {
       return NodeAdminCommandResult(
         error: error.message + "\nE: Sub-process /usr/bin/dpkg returned an error code (1)\n", code: 100)
     }
-  }
-
-  private mutating func runAptMark(_ command: NodeAdminCommand, in database: NodePackageDatabase)
-    throws(NodeAdminCommandError) -> String
-  {
-    let operands: [String] = try command.parse(ToolSyntax()).operands
-    let names: [String] = operands.dropFirst().flatMap { pattern -> [String] in
-      let matches: [String] = DockerPackage.matching(pattern).map(\.rawValue)
-      return matches.isEmpty ? [pattern] : matches
-    }
-    if operands.first == "showhold" {
-      return database.holds.filter { names.isEmpty || names.contains($0) }.map { $0 + "\n" }.joined()
-    }
-    guard ["hold", "unhold"].contains(operands.first), !names.isEmpty else {
-      throw command.unsupportedError("this form", use: "there are `hold PACKAGE`, `unhold PACKAGE` and `showhold`")
-    }
-    var holds: [String] = database.holds
-    var text: String = ""
-    for name in names {
-      if !database.isInstalled(name) { throw AptTransaction.error("Unable to locate package \(name)") }
-      let wasHeld: Bool = holds.contains(name)
-      holds.removeAll { $0 == name }
-      if operands[0] == "hold" {
-        holds.append(name)
-        text += wasHeld ? "\(name) was already set on hold.\n" : "\(name) set on hold.\n"
-      } else {
-        text += wasHeld ? "Canceled hold on \(name).\n" : "\(name) was already not on hold.\n"
-      }
-    }
-    let now: Instant = now
-    try changePackageFiles(of: command.host) { (files: inout FileTree) throws(FileError) in
-      try files.writeLines(holds.sorted(), to: NodePackageDatabase.holdsPath, at: now)
-    }
-    return text
-  }
-
-  /// Makes all the writes of `change` on a node, or none.
-  private mutating func changePackageFiles(of host: HostID, _ change: (inout FileTree) throws(FileError) -> Void)
-    throws(NodeAdminCommandError)
-  {
-    if faults.contains(.fullDisk(host)) {
-      throw AptTransaction.error("Write error - write (28: No space left on device)")
-    }
-    var files: FileTree = files(of: host)
-    files.startRecordingWrites()
-    do { try change(&files) } catch { throw AptTransaction.error("Could not write to /var/lib/dpkg: \(error.message)") }
-    applyFileChanges(files.takeRecordedWrites(), to: host)
-  }
-}
-
-extension FileTree {
-  fileprivate mutating func writeLines(_ lines: [String], to path: String, at now: Instant) throws(FileError) {
-    try makeDirectory(FileTree.parentDirectory(of: path), createsParents: true, at: now)
-    try write(path, contents: Array(lines.map { $0 + "\n" }.joined().utf8), at: now)
   }
 }

@@ -1,26 +1,25 @@
 import Engine
 import SimBase
-import SimKernel
 
 /// Simulates `ufw` for incoming IPv4 traffic. Source: ufw 0.36.
-extension World {
-  mutating func runUFW(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
-    let host = command.host
+enum UFW {
+  static func run(_ command: NodeAdminCommand, on firewall: inout FirewallSettings) throws(NodeAdminCommandError)
+    -> NodeAdminCommandResult
+  {
     let arguments: [String] = try command.parse(ToolSyntax("force|f", notModelled: "dry-run")).operands
-    if !Self.usesAllWords(ofUFWCommand: arguments) { throw command.makeError("ERROR: Invalid syntax") }
-    let isOn = faults.contains(.firewall(host, .ufw))
-    var rules = readFirewallRules(at: FirewallTool.ufw.activePath, on: host)
-    let before = rules
+    if !usesAllWords(ofUFWCommand: arguments) { throw command.makeError("ERROR: Invalid syntax") }
+    let isOn = firewall.isRunning
+    var rules = firewall.activeRules
     let output: String
     switch arguments.first {
     case "status":
       return NodeAdminCommandResult(
-        output: isOn ? Self.formatUFWStatus(of: rules, outputStyle: arguments.last) : "Status: inactive\n")
+        output: isOn ? formatUFWStatus(of: rules, outputStyle: arguments.last) : "Status: inactive\n")
     case "enable":
-      setFirewall(.ufw, isOn: true, on: host)
+      firewall.changes.append(.setRunning(true))
       output = "Firewall is active and enabled on system startup"
     case "disable", "reset":
-      setFirewall(.ufw, isOn: false, on: host)
+      firewall.changes.append(.setRunning(false))
       if arguments.first == "reset" { rules = [] }
       output = "Firewall stopped and disabled on system startup"
     case "reload": output = isOn ? "Firewall reloaded" : "Firewall not enabled (skipping reload)"
@@ -33,11 +32,12 @@ extension World {
       }
       output = "Default \(direction) policy changed to '\(arguments[1])'\n(be sure to update your rules accordingly)"
     default:
-      let done = try Self.editUFWRules(&rules, arguments: arguments, command: command)
+      let done = try editUFWRules(&rules, arguments: arguments, command: command)
       output = isOn || !done.hasPrefix("Rule") ? done : "Rules updated"
     }
-    let named = (try? Self.parseUFWRule(arguments[...], command: command)).map { [$0] } ?? []
-    activateFirewallRules(rules, of: .ufw, on: host, newlyAdded: named + rules.filter { !before.contains($0) })
+    let named = (try? parseUFWRule(arguments[...], command: command)).map { [$0] } ?? []
+    let added = rules.filter { !firewall.activeRules.contains($0) }
+    firewall.changes.append(.activate(rules, newlyAdded: named + added))
     return NodeAdminCommandResult(output: output + "\n")
   }
 

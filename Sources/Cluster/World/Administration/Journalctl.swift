@@ -1,7 +1,6 @@
 import Engine
 import EngineTypes
 import SimBase
-import SimKernel
 import SwarmNode
 
 /// A line of a node's system journal.
@@ -57,16 +56,16 @@ extension DockerdJournal.Entry {
   }
 }
 
-/// The parsed options of a `journalctl` command.
-private struct JournalctlOptions {
-  var count: Int = .max
-  var since: Instant = .zero
-  var follows: Bool = false
-  var isReversed: Bool = false
+/// Simulates `journalctl` for the unit `docker`.
+struct Journalctl {
+  private var count: Int = .max
+  private var since: Instant = .zero
+  private var follows: Bool = false
+  private var isReversed: Bool = false
   /// The least urgent priority that is shown, as an index into `priorities`.
-  var priority: Int = 7
-  var isBare: Bool = false
-  var isQuiet: Bool = false
+  private var priority: Int = 7
+  private var isBare: Bool = false
+  private var isQuiet: Bool = false
 
   private static let priorities: [String] = ["emerg", "alert", "crit", "err", "warning", "notice", "info", "debug"]
   private static let syntax: ToolSyntax = ToolSyntax(
@@ -117,7 +116,19 @@ private struct JournalctlOptions {
     isBare = options["o"] == "cat"
   }
 
-  func shows(_ line: SystemdJournalLine) -> Bool {
+  /// Lists the entries. With `--follow`, a later call gives the number of the last entry that was already listed.
+  func list(_ entries: some Collection<DockerdJournal.Entry>, after seen: Int?, hostname: String)
+    -> NodeAdminCommandResult
+  {
+    var lines = entries.filter { $0.number > seen ?? 0 && $0.instant >= since }.flatMap(\.lines).filter(shows)
+    if seen == nil { lines = lines.suffix(count) }
+    if isReversed { lines.reverse() }
+    let text = lines.map { isBare ? $0.message + "\n" : $0.formatted(hostname: hostname) }.joined()
+    if follows { return NodeAdminCommandResult(output: text, code: nil) }
+    return NodeAdminCommandResult(output: text.isEmpty && !isQuiet ? "-- No entries --\n" : text)
+  }
+
+  private func shows(_ line: SystemdJournalLine) -> Bool {
     Self.priorities[...priority].contains(line.isError ? "err" : "info")
   }
 
@@ -135,25 +146,5 @@ private struct JournalctlOptions {
     case "d", "day", "days": return now - .seconds(number * 86_400)
     default: return nil
     }
-  }
-}
-
-extension World {
-  func runJournalctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
-    // The machine's container is started a moment after the machine, so the boot is dated from its last exit.
-    let container = fleet.container(of: command.host).flatMap { self[laptop].engine.container($0) }
-    let boot: Instant = container?.state.finishedAt.map { $0 + .nanoseconds(1) } ?? .zero
-    let query = try JournalctlOptions(command, bootedAt: boot, at: now)
-    let entries = self[command.host].journal.entries
-    let seen = command.progress
-    command.progress = entries.last?.number ?? 0
-    var lines = entries.filter { $0.number > seen ?? 0 && $0.instant >= query.since }.flatMap(\.lines)
-      .filter(query.shows)
-    if seen == nil { lines = lines.suffix(query.count) }
-    if query.isReversed { lines.reverse() }
-    let text = lines.map { query.isBare ? $0.message + "\n" : $0.formatted(hostname: self[command.host].hostname) }
-      .joined()
-    if query.follows { return NodeAdminCommandResult(output: text, code: nil) }
-    return NodeAdminCommandResult(output: text.isEmpty && !query.isQuiet ? "-- No entries --\n" : text)
   }
 }

@@ -1,16 +1,12 @@
 import Engine
 import SimBase
-import SimKernel
 
 /// Simulates `firewall-cmd` for the zone `public` and the sources of the zone `trusted`. Source: firewalld 1.3.
-extension World {
-  mutating func runFirewallCmd(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
-    let host = command.host
-    let tool = FirewallTool.firewalld
-    // A fault that closes a port makes firewalld appear to be running.
-    let runs = faults.active.contains {
-      $0.fault == .firewall(host, tool) || $0.fault.closedPort != nil && $0.fault.hosts == [host]
-    }
+enum FirewallCmd {
+  static func run(_ command: NodeAdminCommand, on firewall: inout FirewallSettings) throws(NodeAdminCommandError)
+    -> NodeAdminCommandResult
+  {
+    let runs = firewall.isRunning
     if command.arguments == ["--state"] {
       return NodeAdminCommandResult(output: runs ? "running\n" : "not running\n", code: runs ? 0 : 252)
     }
@@ -28,27 +24,27 @@ extension World {
         throw command.makeError("firewall-cmd: error: unrecognized arguments: \(word)", exitCode: 2)
       }
     }
-    try Self.checkFirewalldOptions(options, command: command)
+    try checkFirewalldOptions(options, command: command)
     let isPermanent = options.contains { $0.name == "--permanent" }
     let zone = options.last { $0.name == "--zone" }?.value ?? "public"
     let actions = options.filter { !["--permanent", "--zone"].contains($0.name) }
     if actions.isEmpty { throw command.makeError("firewall-cmd: No option specified.", exitCode: 2) }
-    var rules = readFirewallRules(at: isPermanent ? tool.permanentPath : tool.activePath, on: host)
+    var rules = isPermanent ? firewall.permanentRules : firewall.activeRules
     var added = [FirewallRule]()
     var reply = NodeAdminCommandResult(output: "success\n")
     for (name, value) in actions {
       switch name {
       case "--reload", "--complete-reload":
-        reloadFirewall(tool, on: host)
+        firewall.changes.append(.reload)
         return reply
-      case "--runtime-to-permanent": saveFirewallRules(rules, at: tool.permanentPath, on: host)
+      case "--runtime-to-permanent": firewall.changes.append(.savePermanently(rules))
       case "--get-default-zone": return NodeAdminCommandResult(output: "public\n")
       case "--list-ports", "--list-services", "--list-sources", "--list-all":
         let own: [FirewallRule] = rules.filter { ($0.source == "any") == (zone == "public") }
         return NodeAdminCommandResult(
-          output: Self.formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: own, zone: zone))
+          output: formatFirewalldRules(ofKind: String(name.dropFirst(7)), in: own, zone: zone))
       default:
-        let rule = try Self.parseFirewalldRule(option: name, value: value, zone: zone, command: command)
+        let rule = try parseFirewalldRule(option: name, value: value, zone: zone, command: command)
         let isThere = rules.contains(rule)
         if name.hasPrefix("--query") {
           return NodeAdminCommandResult(output: isThere ? "yes\n" : "no\n", code: isThere ? 0 : 1)
@@ -63,11 +59,7 @@ extension World {
         }
       }
     }
-    if isPermanent {
-      saveFirewallRules(rules, at: tool.permanentPath, on: host)
-    } else {
-      activateFirewallRules(rules, of: tool, on: host, newlyAdded: added)
-    }
+    firewall.changes.append(isPermanent ? .savePermanently(rules) : .activate(rules, newlyAdded: added))
     return reply
   }
 

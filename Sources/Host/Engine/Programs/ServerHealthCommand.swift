@@ -1,32 +1,25 @@
 import NetTools
 import SimBase
-import Workloads
 
 /// Simulates the health check commands of database and queue images. Each succeeds once the container's main process
 /// is serving.
 ///
 /// **Differs from Docker:** user names and passwords are ignored, and only the queries that health checks typically
 /// send are understood.
-extension Engine {
-  /// Simulates a known health check command, such as `pg_isready`. Returns nil for other commands and remote hosts.
-  func simulateKnownHealthCheck(_ commandLine: [String], of containerNumber: ContainerNumber) -> BuiltinCommandResult? {
-    let isUp = isServingRequests(containerNumber)
+struct ServerHealthCommand {
+  let commandLine: [String]
+  /// Whether the container's server answers requests.
+  let isUp: Bool
+  /// The container's names and addresses.
+  let ownNames: [String]
+  let listeningPorts: [UInt16]
+
+  /// Returns nil for other commands and remote hosts.
+  func run() -> BuiltinCommandResult? {
     let name = commandLine.first?.split(separator: "/").last.map(String.init) ?? ""
-    func healthCheckResult(successOutput text: String, failureMessage refusal: String, failureExitCode code: Int32 = 1)
-      -> BuiltinCommandResult
-    {
-      isUp ? BuiltinCommandResult(output: text + "\n") : BuiltinCommandResult(code: code, error: refusal + "\n")
-    }
-    /// Returns whether a client that has no network model of its own names this container and one of its ports.
-    func targetsThisContainer(portFlag: String, defaultPort: String) -> Bool {
-      let container = disk.containers[existing: containerNumber]
-      let names = [container.hostname, container.name] + container.endpoints.compactMap { $0.address?.description }
-      let ports = listeningPorts(of: containerNumber).map { String($0.number) }
-      return Self.targetsOwnServer(commandLine, portFlag: portFlag, ports: ports + [defaultPort], otherNames: names)
-    }
     switch name {
     case "pg_isready":
-      guard Self.targetsOwnServer(commandLine, portFlag: "-p", ports: ["5432"]) else { return nil }
+      guard targetsOwnServer(portFlag: "-p", ports: ["5432"]) else { return nil }
       if commandLine.contains("-q") || commandLine.contains("--quiet") {
         return BuiltinCommandResult(code: isUp ? 0 : 2)
       }
@@ -34,7 +27,7 @@ extension Engine {
       return BuiltinCommandResult(
         code: isUp ? 0 : 2, output: prefix + (isUp ? "accepting connections\n" : "no response\n"))
     case "mysqladmin", "mariadb-admin":
-      guard Self.targetsOwnServer(commandLine, portFlag: "-P", ports: ["3306"]),
+      guard targetsOwnServer(portFlag: "-P", ports: ["3306"]),
         commandLine.contains(where: NetTool.isMySQLAdminQuestion)
       else { return nil }
       return healthCheckResult(
@@ -72,22 +65,27 @@ extension Engine {
     }
   }
 
-  /// Returns the exit code of a health check command that is not simulated: 0 if the server is up, otherwise 1.
-  func fallbackHealthExitCode(of containerNumber: ContainerNumber) -> Int32 {
-    isServingRequests(containerNumber) ? 0 : 1
+  private func healthCheckResult(successOutput: String, failureMessage: String, failureExitCode: Int32 = 1)
+    -> BuiltinCommandResult
+  {
+    if isUp { return BuiltinCommandResult(output: successOutput + "\n") }
+    return BuiltinCommandResult(code: failureExitCode, error: failureMessage + "\n")
+  }
+
+  /// Returns whether a client that has no network model of its own names this container and one of its ports.
+  private func targetsThisContainer(portFlag: String, defaultPort: String) -> Bool {
+    targetsOwnServer(portFlag: portFlag, ports: listeningPorts.map { String($0) } + [defaultPort], otherNames: ownNames)
   }
 
   /// Returns whether a client's command names neither another host nor another port.
-  private static func targetsOwnServer(
-    _ commandLine: [String], portFlag: String, ports: [String], otherNames: [String] = []
-  ) -> Bool {
-    let host = optionValue("-h", or: "--host", in: commandLine) ?? "localhost"
-    let port = optionValue(portFlag, or: "--port", in: commandLine)
+  private func targetsOwnServer(portFlag: String, ports: [String], otherNames: [String] = []) -> Bool {
+    let host = optionValue("-h", or: "--host") ?? "localhost"
+    let port = optionValue(portFlag, or: "--port")
     let names = ["localhost", "127.0.0.1", "::1", "0.0.0.0"] + otherNames
     return host.hasPrefix("/") || names.contains(host) && port.map(ports.contains) != false
   }
 
-  private static func optionValue(_ short: String, or long: String, in commandLine: [String]) -> String? {
+  private func optionValue(_ short: String, or long: String) -> String? {
     for (index, word) in commandLine.enumerated().reversed() {
       if word == short || word == long { return commandLine.dropFirst(index + 1).first }
       if word.hasPrefix(long + "=") { return String(word.dropFirst(long.count + 1)) }

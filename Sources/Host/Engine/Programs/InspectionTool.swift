@@ -52,4 +52,37 @@ enum InspectionTool: String, CaseIterable {
     if case .notModelled = error { return "\(rawValue): \(error.text)\n" }
     return "\(rawValue): \(syntax.explain(error))\n"
   }
+
+  static func runHostname(_ options: ParsedToolArguments, in container: Container) -> BuiltinCommandResult {
+    if !options.operands.isEmpty {
+      let reason = container.host.value.isPrivileged ? "not modelled" : "Operation not permitted"
+      return BuiltinCommandResult(code: 1, error: "hostname: sethostname: \(reason)\n")
+    }
+    let labels = "\(container.hostname).\(container.config.value.domainname)".split(separator: ".")
+    let text: String =
+      switch options.parsedOptions.last?.name {
+      case "i", "I": container.endpoints.compactMap { $0.address?.description }.joined(separator: " ")
+      case "s": labels.prefix(1).joined()
+      case "f": labels.joined(separator: ".")
+      case "d": labels.dropFirst().joined(separator: ".")
+      default: container.hostname
+      }
+    return BuiltinCommandResult(output: text + "\n")
+  }
+
+  static func formatFreeOutput(_ options: ParsedToolArguments, totalBytes: UInt64) -> String {
+    let unit = options.parsedOptions.last?.name ?? "k"
+    let shift = ["b": 0, "m": 20, "g": 30][unit] ?? 10
+    func formatRow(_ title: String, _ sizes: [UInt64]) -> String {
+      let cells = sizes.map {
+        options.hasOption("h") ? MountTable.humanReadableSize(kibibytes: Int64($0 >> 10)) : String($0 >> shift)
+      }
+      return title.padded(to: 7) + cells.map { " " + $0.rightAligned(toWidth: 11) }.joined() + "\n"
+    }
+    let used = totalBytes / 5
+    let cache = totalBytes / 10
+    return "              total        used        free      shared  buff/cache   available\n"
+      + formatRow("Mem:", [totalBytes, used, totalBytes - used - cache, 0, cache, totalBytes - used])
+      + formatRow("Swap:", [0, 0, 0])
+  }
 }
