@@ -131,14 +131,10 @@ enum ServiceSpecFlagConverter {
 
   /// Looks up a config on the engine and returns a reference to it. The reference has the `Runtime` target, so the
   /// config is passed to the container runtime instead of being mounted as a file.
-  static func makeRuntimeConfigReference(_ name: String, in session: CLISession) throws(CLIError) -> GoValue {
-    var filters = APIListFilters()
-    filters.add(key: "name", value: name)
-    let found = try session.daemonClient().get("/configs", query: filters.query).array ?? []
-    guard let object = found.first(where: { $0["Spec"]["Name"].string == name }) else {
+  static func makeRuntimeConfigReference(_ name: String, in session: CLISession?) throws(CLIError) -> GoValue {
+    guard let id = try lookUpIDs(of: [name], kind: "config", in: session)[name] else {
       throw CLIError("config not found: \(name)")
     }
-    let id = object["ID"].string ?? ""
     var reference = GoValue.zero(ofStruct: "swarm.ConfigReference")
     reference["Runtime"] = .pointer(
       .structure(engineStructs["swarm.ConfigReferenceRuntimeTarget"]),
@@ -209,31 +205,36 @@ enum ServiceSpecFlagConverter {
 
   /// Looks up the IDs of secrets or configs and returns references to them.
   static func resolveSecretOrConfigReferences(
-    _ values: [SecretOrConfigFlagValue], kind: String, in session: CLISession
+    _ values: [SecretOrConfigFlagValue], kind: String, in session: CLISession?
   ) throws(CLIError) -> [GoValue] {
     if values.isEmpty { return [] }
     for (index, value) in values.enumerated() where values[..<index].contains(where: { $0.target == value.target }) {
       throw CLIError("duplicate \(kind) target for \(value.source) not allowed")
     }
     let isSecret = kind == "secret"
-    var filters = APIListFilters()
-    for value in values { filters.add(key: "name", value: value.source) }
-    let found = try session.daemonClient().get("/\(kind)s", query: filters.query).array ?? []
+    let ids = try lookUpIDs(of: values.map(\.source), kind: kind, in: session)
     var references: [GoValue] = []
     for value in values {
-      guard let object = found.first(where: { $0["Spec"]["Name"].string == value.source }) else {
-        throw CLIError("\(kind) not found: \(value.source)")
-      }
+      guard let id = ids[value.source] else { throw CLIError("\(kind) not found: \(value.source)") }
       var reference = GoValue.zero(ofStruct: isSecret ? "swarm.SecretReference" : "swarm.ConfigReference")
       reference["File"]["Name"] = .string(value.target)
       reference["File"]["UID"] = .string(value.uid)
       reference["File"]["GID"] = .string(value.gid)
       reference["File"]["Mode"] = .uint(value.mode)
-      reference[isSecret ? "SecretID" : "ConfigID"] = .string(object["ID"].string ?? "")
+      reference[isSecret ? "SecretID" : "ConfigID"] = .string(id)
       reference[isSecret ? "SecretName" : "ConfigName"] = .string(value.source)
       references.append(reference)
     }
     return references
+  }
+
+  /// Returns the IDs of secrets or configs by their names. Without a session, each has its name as its ID.
+  static func lookUpIDs(of names: [String], kind: String, in session: CLISession?) throws(CLIError) -> [String: String] {
+    guard let session else { return Dictionary(names.map { ($0, $0) }) { first, _ in first } }
+    var filters = APIListFilters()
+    for name in names { filters.add(key: "name", value: name) }
+    let found = try session.daemonClient().get("/\(kind)s", query: filters.query).array ?? []
+    return Dictionary(found.map { ($0["Spec"]["Name"].string ?? "", $0["ID"].string ?? "") }) { first, _ in first }
   }
 
   /// Returns secret or config references as a Go slice of pointers, which is their type in a container spec.

@@ -8,7 +8,8 @@ import SimBase
 struct StackServiceConverter {
   let namespace: StackNamespace
   let file: MergedStackFile
-  let session: CLISession
+  /// Looks up the IDs of secrets and configs. Without a session, each has its name as its ID.
+  let session: CLISession?
 
   /// Returns the `swarm.ServiceSpec` for a service.
   func makeServiceSpec(name: String, definition service: JSON) throws(CLIError) -> GoValue {

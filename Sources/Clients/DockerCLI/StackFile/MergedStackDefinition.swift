@@ -6,8 +6,8 @@ package struct MergedStackDefinition: Sendable {
   package let name: String
   /// The Compose file version, such as `3.8`.
   package let version: String
-  /// The services in long syntax, keyed by their full names in the swarm.
-  package let services: SortedMap<String, JSON>
+  /// The services in the order of their names: each one's entry in long syntax, and the spec that docker would send.
+  package let services: [(entry: JSON, spec: JSON)]
   package let networks: SortedMap<String, JSON>
   package let volumes: SortedMap<String, JSON>
   package let secrets: SortedMap<String, JSON>
@@ -20,13 +20,19 @@ package struct MergedStackDefinition: Sendable {
   package init(_ name: String, files: [String], in host: any CLIHost) throws(CLIError) {
     let namespace = try StackNamespace(name)
     let file = try MergedStackFile(files, in: CLISession(host: host, globals: GlobalOptions()))
+    let converter = StackServiceConverter(namespace: namespace, file: file, session: nil)
     try file.validateImageReferences()
     func keyedByFullName(_ entries: SortedMap<String, JSON>) -> SortedMap<String, JSON> {
       SortedMap(entries.map { (namespace.fullName(ofDefinition: $0.value, key: $0.key), $0.value) })
     }
     self.name = name
     version = file.version
-    services = SortedMap(file.services.map { (namespace.prefixedName($0.key), $0.value) })
+    services = try file.services.map { key, entry throws(CLIError) in
+      if let spec = try? converter.makeServiceSpec(name: key, definition: entry) { return (entry, spec.json) }
+      // The deployment reports why docker refuses this service. Its image and ports are needed to get that far.
+      let outline: JSON = ["image": entry["image"], "ports": entry["ports"]]
+      return (entry, try converter.makeServiceSpec(name: key, definition: outline).json)
+    }
     networks = keyedByFullName(file.networks)
     volumes = keyedByFullName(file.volumes)
     secrets = keyedByFullName(file.secrets)

@@ -30,6 +30,20 @@ extension ServiceSpec {
     }
     mode = try ServiceMode(fields.nestedObject("Mode", goType: "ServiceMode"), version: version)
   }
+
+  /// Decodes a spec for a tool that examines it. Of a spec that a manager would refuse, only the name and the image are
+  /// kept; the refusal is reported when the spec is sent.
+  package init(examining json: JSON) {
+    if let spec = try? ServiceSpec(json, version: EngineVersion.newest.release.newestAPI) {
+      self = spec
+      return
+    }
+    self.init()
+    annotations.name = json["Name"].string ?? ""
+    var container = ContainerSpec()
+    container.image = json["TaskTemplate"]["ContainerSpec"]["Image"].string ?? ""
+    task.runtime = .container(container)
+  }
 }
 
 extension Annotations {

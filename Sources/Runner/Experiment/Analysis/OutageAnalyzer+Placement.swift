@@ -1,13 +1,12 @@
 import EngineTypes
 import SimBase
+import SwarmModel
 import World
 
 /// Detects problems with a service's replica count and placement, and tasks that were not replaced.
 extension OutageAnalyzer {
   func detectSingleReplica(_ service: Measurement) -> ExperimentFinding? {
-    guard steady.replicas[service.name] == 1, !service.outages.isEmpty,
-      !settings(of: service).isGlobal
-    else { return nil }
+    guard steady.replicas[service.name] == 1, !service.outages.isEmpty, spec(of: service).mode != .global else { return nil }
     let evidence = "\(service.name) has one replica, and was down \(downtimeText(of: service))."
     let description = plan.application[service.name]
     if description.isSingleWriter {
@@ -60,9 +59,8 @@ extension OutageAnalyzer {
     if let pending, let remedy = TaskErrorCause.parseAll(in: pending).lazy.compactMap(Self.capacityRemedy).first {
       return noCapacityFinding(for: service, error: pending, remedy: remedy)
     }
-    let isGlobalAndGone =
-      settings(of: service).isGlobal && after.runningNodeNames(of: service.name).isEmpty
-    if !settings(of: service).constraints.isEmpty, pending != nil || isGlobalAndGone {
+    let isGlobalAndGone = spec(of: service).mode == .global && after.runningNodeNames(of: service.name).isEmpty
+    if !constraints(of: service).isEmpty, pending != nil || isGlobalAndGone {
       return pinnedServiceFinding(for: service)
     }
     if let pending { return noCapacityFinding(for: service, error: pending, remedy: "Add a node.") }
@@ -71,7 +69,7 @@ extension OutageAnalyzer {
 
   /// Reports a service that stayed down because its placement constraints allowed only the nodes that had failed.
   private func detectPinnedServiceOutage(_ service: Measurement) -> ExperimentFinding? {
-    guard !service.outages.isEmpty, !settings(of: service).constraints.isEmpty, let entry = stackEntry(of: service)
+    guard !service.outages.isEmpty, !constraints(of: service).isEmpty, let entry = stackEntry(of: service)
     else {
       return nil
     }
@@ -83,7 +81,7 @@ extension OutageAnalyzer {
 
   private func pinnedServiceFinding(for service: Measurement) -> ExperimentFinding {
     let nodes = steady.view.runningNodeNames(of: service.name).joined(separator: ", ")
-    let rules = settings(of: service).constraints.joined(separator: "`, `")
+    let rules = constraints(of: service).joined(separator: "`, `")
     let description = plan.application[service.name]
     let flag = scenario.isDryRun ? "" : " (--label)"
     let hasLocalState = description.storage == .node || description.isSingleWriter && description.role == .proxy
@@ -121,7 +119,7 @@ extension OutageAnalyzer {
         .hangUnnoticed, for: service, evidence: "A task of \(name) hung, and nothing noticed.",
         remedy: "Add a `healthcheck` that asks the server.", change: healthCheckOverride(for: service))
     }
-    if settings(of: service).limitsRestarts,
+    if let policy = spec(of: service).task.restart, policy.condition != .any || policy.maxAttempts ?? 0 > 0,
       after.tasks(of: name).count(where: \.isWanted) < steady.replicas[name] ?? 0
     {
       return makeFinding(

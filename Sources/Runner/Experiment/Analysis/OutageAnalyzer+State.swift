@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SwarmModel
 import World
 
 /// Detects lost data and failures of clustered data stores.
@@ -70,7 +71,7 @@ extension OutageAnalyzer {
         .severalWriters, for: service, evidence: "\(service.name) runs \(count) times, which makes \(count) \(effect).",
         remedy: "Run one task, or set up the program's own replication and describe it with `members`.")
     } else if impact.events.contains(.update), description.storage != .task,
-      settings(of: service).updatesStartFirst
+      spec(of: service).update?.order == .startFirst
     {
       found = makeFinding(
         .severalWriters, for: service,

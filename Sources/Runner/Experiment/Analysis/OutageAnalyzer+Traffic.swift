@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SwarmModel
 import World
 
 /// Detects requests that were sent to a task that could not answer them.
@@ -13,9 +14,9 @@ extension OutageAnalyzer {
     let tolerance = stackEntry(of: service)?.healthCheckTolerance ?? .zero
     // The start period keeps the time that a slow program had to start before its checks counted.
     let startPeriod: JSON = .string(tolerance.description)
-    let interval = stackEntry(of: service)?.definition["healthcheck"]["interval"].string.flatMap { Duration(go: $0) }
+    let interval = stackEntry(of: service)?.container.healthcheck?.interval ?? .zero
     let manualStep =
-      interval ?? .seconds(30) > .seconds(5)
+      interval == .zero || interval > .seconds(5)
       ? "Check that \(service.name) tolerates a health check every 5 s: a shorter stall then gets its task replaced."
       : nil
     if impact.hungServices.contains(service.name), service.shortages.length > .minutes(1),
@@ -28,7 +29,7 @@ extension OutageAnalyzer {
         change: ServiceOverride(
           ["healthcheck": ["interval": "5s", "timeout": "10s", "start_period": startPeriod]], manualStep: manualStep))
     }
-    guard settings(of: service).hasHealthCheck,
+    guard spec(of: service).task.container?.healthcheck != nil,
       wait > plan.startupDuration(of: service.name) + Self.healthCheckAllowance
     else { return nil }
     return makeFinding(
@@ -42,11 +43,11 @@ extension OutageAnalyzer {
   /// Returns a stack change that adds a health check to a service that has none. The check uses curl, so the user must
   /// confirm that the image includes it.
   func healthCheckOverride(for service: Measurement, addingReplica: Bool = false) -> ServiceOverride {
-    guard let entry = stackEntry(of: service), entry.definition["healthcheck"].isNull,
+    guard let entry = stackEntry(of: service), entry.container.healthcheck == nil,
       !plan.application[service.name].role.isStore
     else { return ServiceOverride() }
     let routed = entry.labels.first { $0.key.hasSuffix(".loadbalancer.server.port") }?.value
-    let port = routed ?? entry.ports.first?["target"].text ?? "80"
+    let port = routed ?? String(entry.ports.first?.targetPort ?? 80)
     let startPeriod = max(.seconds(30), plan.startupDuration(of: service.name) * 2)
     let check: JSON = [
       "test": .string("curl -f http://localhost:\(port)/"), "interval": "5s", "timeout": "5s",
@@ -80,7 +81,7 @@ extension OutageAnalyzer {
     let evidence = "\(requests) sent to a new task of \(service.name) before its server listened."
     let remedy = "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed."
     // With one replica there is no other task to take the requests meanwhile.
-    let addsReplica = steady.replicas[service.name] == 1 && stackEntry(of: service)?.isGlobal == false
+    let addsReplica = steady.replicas[service.name] == 1 && spec(of: service).mode != .global
     let change = healthCheckOverride(for: service, addingReplica: addsReplica)
     var found = makeFinding(.earlyTraffic, for: service, evidence: evidence, remedy: remedy, change: change)
     if change.addsReplica, let risk = plan.application.riskOfSecondTask(of: service.name) {
@@ -118,7 +119,7 @@ extension OutageAnalyzer {
       remedy: "Lower the swarm provider's `refreshSeconds`.")
     found.harm = harm
     // Sticky sessions need the tasks' own addresses, and a service in DNS round-robin mode has no virtual IP.
-    if entry.definition["deploy"]["endpoint_mode"] != "dnsrr",
+    if entry.spec.endpoint?.mode != .dnsrr,
       !entry.labels.contains(where: { $0.key.includes(".sticky") })
     {
       let label = "traefik.\(entry.labels.contains { $0.key.hasPrefix("traefik.swarm.") } ? "swarm" : "docker").lbswarm"

@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SwarmModel
 import World
 
 /// Derives the findings of one run from its measurements and the application's description.
@@ -65,9 +66,10 @@ struct OutageAnalyzer {
 
   // MARK: What the rules share
 
-  func settings(of service: Measurement) -> SwarmStateSnapshot.Service {
-    (after ?? steady.view).services[service.name] ?? SwarmStateSnapshot.Service()
-  }
+  /// Returns a service's spec at the end of the run, which an update may have changed.
+  func spec(of service: Measurement) -> ServiceSpec { (after ?? steady.view).specs[service.name]?.value ?? ServiceSpec() }
+
+  func constraints(of service: Measurement) -> [String] { spec(of: service).task.placement?.constraints ?? [] }
 
   func stackEntry(of service: Measurement) -> StackService? { plan.application.facts[service.name]?.service }
 

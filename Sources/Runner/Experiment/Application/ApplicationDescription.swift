@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SwarmModel
 
 /// The description of the whole application: each long-running service, and the routes of its proxies.
 ///
@@ -118,7 +119,7 @@ struct ApplicationDescription: Sendable {
       if let setting = member.service.firstSetting(matching: member.known.clusterSettings) {
         return "it is started with \(setting.trimmingWildcards)"
       }
-      let isNumbered = member.service.definition["hostname"].string?.includes(".Task.Slot") == true
+      let isNumbered = member.service.container.hostname.includes(".Task.Slot")
       return isNumbered ? "each replica has a host name of its own" : nil
     }
     guard let rule = store.known.quorumRule, let reason = clusterMembershipEvidence(of: store) else { return }

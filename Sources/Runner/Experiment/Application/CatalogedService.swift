@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SwarmModel
 
 /// A stack's service, together with what is known about its image from its Dockerfile and from the catalogue of common
 /// images.
@@ -29,7 +30,7 @@ struct CatalogedService: Sendable {
   init(_ service: StackService, reading input: ExperimentInputReader) {
     let catalog = ImageCatalog.builtIn
     let ownEntry = catalog.entry(forImage: service.image, of: service)
-    let isOfficial = ownEntry != nil && !service.image.contains("/") && service.definition["build"].isNull
+    let isOfficial = ownEntry != nil && !service.image.contains("/") && service.build == nil
     self.service = service
     builtImage = isOfficial ? nil : DockerfileImageSummary(of: service, reading: input)
     let baseEntry = builtImage.flatMap { catalog.entry(forImage: $0.baseImage, of: service) }
@@ -53,7 +54,7 @@ struct CatalogedService: Sendable {
 
   /// Whether the service works only on a manager, because it reads the swarm through the Docker socket.
   var needsManager: Bool {
-    service.mountsDockerSocket && (known.needsManager || known.role == .proxy || !service.isGlobal)
+    service.mountsDockerSocket && (known.needsManager || known.role == .proxy || service.spec.mode != .global)
   }
 
   /// The part of the service's description that does not depend on other services.
@@ -64,8 +65,8 @@ struct CatalogedService: Sendable {
     description.evidence[.role] = reason
     description.evidence[.startup] = known.startup.map { _ in "an estimate for its image" }
     inferStatefulness(into: &description)
-    let hasOneTask = service.replicas == 1 && !service.isGlobal
-    let writtenMount = service.mounts.first { $0.isWritable && $0.type != "tmpfs" && !Self.isStateless($0) }
+    let hasOneTask = service.replicas == 1 && service.spec.mode != .global
+    let writtenMount = service.mounts.first { !$0.readOnly && $0.kind != .tmpfs && !Self.isStateless($0) }
     if let isSingleWriter = known.isSingleWriter ?? (known.state == .data ? true : nil) {
       description.writers = isSingleWriter ? .one : .unknown
       description.evidence[.writers] = reason
@@ -104,58 +105,62 @@ struct CatalogedService: Sendable {
 
   /// The mounts that hold the service's state. These are the writable mounts on the data folders that the image
   /// catalogue lists. If there are none, they are the mounts that look like data.
-  private var stateMounts: [StackService.Mount] {
-    let writable = service.mounts.filter(\.isWritable)
+  private var stateMounts: [Mount] {
+    let writable = service.mounts.filter { !$0.readOnly }
     let listed = writable.filter { mount in
       known.paths.contains { $0.isWithin(folder: mount.target) || mount.target.isWithin(folder: $0) }
         && !Self.isFile(mount)
     }
-    if !listed.isEmpty { return listed.filter { known.role.isStore || $0.type == "volume" || !isUserCode($0) } }
+    if !listed.isEmpty { return listed.filter { known.role.isStore || $0.isVolume || !isUserCode($0) } }
     if known.role.isBackground || known.role == .proxy { return [] }
     return writable.filter { mount in
       if Self.isStateless(mount) || mount.source.isEmpty || Self.isFile(mount) { return false }
-      return mount.type == "volume" || Self.looksLikeData(mount)
+      return mount.isVolume || Self.looksLikeData(mount)
     }
   }
 
-  private func isUserCode(_ mount: StackService.Mount) -> Bool {
+  private func isUserCode(_ mount: Mount) -> Bool {
     mount.source.isWithin(folder: service.folder) && !Self.looksLikeData(mount)
   }
 
-  private static func looksLikeData(_ mount: StackService.Mount) -> Bool {
+  private static func looksLikeData(_ mount: Mount) -> Bool {
     let names = [mount.source, mount.target].compactMap { $0.lowercased().split(separator: "/").last }
     return names.contains { name in dataWords.contains { String(name).includes($0) } }
   }
 
-  private static func isStateless(_ mount: StackService.Mount) -> Bool {
+  private static func isStateless(_ mount: Mount) -> Bool {
     statelessFolders.contains { mount.target.matches(wildcard: $0) }
   }
 
-  private static func isFile(_ mount: StackService.Mount) -> Bool {
-    mount.type == "bind" && mount.target.firstMatch(of: /\w\.(conf|cnf|cfg|ini|ya?ml|toml|json|xml|sh|php|sql)$/) != nil
+  private static func isFile(_ mount: Mount) -> Bool {
+    mount.kind == .bind && mount.target.firstMatch(of: /\w\.(conf|cnf|cfg|ini|ya?ml|toml|json|xml|sh|php|sql)$/) != nil
   }
 
-  static func storage(of mount: StackService.Mount) -> ServiceDescription.StateStorageScope {
-    if mount.type == "tmpfs" || mount.source.isEmpty { return .task }
-    let options = mount.volume["driver_opts"]
-    let hasPlugin = !["", "local"].contains(mount.volume["driver"].string ?? "")
-    let isRemote = !["", "none", "tmpfs", "ext4", "xfs", "btrfs"].contains(options["type"].string ?? "")
-    let path = mount.type == "bind" ? mount.source : options["device"].string ?? ""
+  static func storage(of mount: Mount) -> ServiceDescription.StateStorageScope {
+    if mount.kind == .tmpfs || mount.source.isEmpty { return .task }
+    let options = mount.volumeOptions?.driver?.options ?? Labels()
+    let hasPlugin = mount.kind == .cluster || !["", "local"].contains(mount.volumeOptions?.driver?.name ?? "")
+    let isRemote = !["", "none", "tmpfs", "ext4", "xfs", "btrfs"].contains(options["type"] ?? "")
+    let path = mount.kind == .bind ? mount.source : options["device"] ?? ""
     let words = path.lowercased().split { !$0.isLetter }.map(String.init)
     let looksShared = words.contains { word in sharedWords.contains { word == $0 || word == $0 + "fs" } }
     return hasPlugin || isRemote || looksShared ? .shared : .node
   }
 
-  private static func mountDescription(_ mount: StackService.Mount) -> String {
-    if mount.type == "bind" { return "the bind mount \(mount.source)" }
-    return mount.source.isEmpty ? "a \(mount.type) without a name" : "the volume \(mount.source)"
+  private static func mountDescription(_ mount: Mount) -> String {
+    if mount.kind == .bind { return "the bind mount \(mount.source)" }
+    return mount.source.isEmpty ? "a \(mount.kind.rawValue) without a name" : "the volume \(mount.source)"
   }
 
   /// The volume or host folder that holds the service's state, worded for a report: `volume s_data` or `folder
   /// /srv/db`.
   var stateLocation: String? { stateMounts.first { !$0.source.isEmpty }.map(Self.location) }
 
-  static func location(of mount: StackService.Mount) -> String {
-    "\(mount.type == "bind" ? "folder" : "volume") \(mount.source)"
+  static func location(of mount: Mount) -> String {
+    "\(mount.kind == .bind ? "folder" : "volume") \(mount.source)"
   }
+}
+
+extension Mount {
+  fileprivate var isVolume: Bool { kind == .volume || kind == .cluster }
 }

@@ -1,5 +1,6 @@
 import SimBase
 import SimServers
+import SwarmModel
 
 /// The user's files as a service's containers see them, through its image, bind mounts, configs and secrets.
 struct ContainerFileView {
@@ -10,7 +11,7 @@ struct ContainerFileView {
   private let input: ExperimentInputReader
 
   init(of service: StackService, built: DockerfileImageSummary?, reading input: ExperimentInputReader) {
-    let binds = service.mounts.filter { $0.type == "bind" }.sorted { $0.target < $1.target }.map {
+    let binds = service.mounts.filter { $0.kind == .bind }.sorted { $0.target < $1.target }.map {
       ($0.target, $0.source.isWithin(folder: service.folder) ? $0.source : nil)
     }
     let copies: [(String, String?)] = (built?.copies ?? []).map { ($0.target, $0.source) }

@@ -30,7 +30,7 @@ struct DockerfileImageSummary: Sendable {
         let file = try? Dockerfile(Dockerfile.decodeText(of: bytes))
       else { continue }
       let stages = Self.stages(of: file, context: context, reading: input)
-      let target = service.definition["build"]["target"].string
+      let target = service.build?.target
       guard let stage = stages.first(where: { target != nil && $0.name == target }) ?? stages.last else { continue }
       dockerfile = path.isWithin(folder: service.folder) ? String(path.dropFirst(service.folder.count + 1)) : path
       baseImage = stage.baseImage
@@ -44,10 +44,9 @@ struct DockerfileImageSummary: Sendable {
     func resolve(_ path: String, in folder: String) -> String {
       cleanPath(path.hasPrefix("/") ? path : folder + "/" + path)
     }
-    let build = service.definition["build"]
-    if !build.isNull {
-      let context = resolve(build["context"].string ?? ".", in: service.folder)
-      return [(context, resolve(build["dockerfile"].string ?? "Dockerfile", in: context))]
+    if let build = service.build {
+      let context = resolve(build.context ?? ".", in: service.folder)
+      return [(context, resolve(build.dockerfile ?? "Dockerfile", in: context))]
     }
     let name = service.shortName
     let folders = [name, "docker/" + name].map { resolve($0, in: service.folder) }

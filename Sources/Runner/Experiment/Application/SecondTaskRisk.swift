@@ -1,4 +1,5 @@
 import SimBase
+import SwarmModel
 
 /// The reason why a remedy that runs one more task of a service, or runs it on another node, may do harm.
 enum SecondTaskRisk: Sendable {
@@ -25,8 +26,8 @@ enum SecondTaskRisk: Sendable {
     }
   }
 
-  private static func isWrittenLocally(_ mount: StackService.Mount, description: ServiceDescription) -> Bool {
-    guard mount.isWritable, CatalogedService.storage(of: mount) == .node else { return false }
+  private static func isWrittenLocally(_ mount: Mount, description: ServiceDescription) -> Bool {
+    guard !mount.readOnly, CatalogedService.storage(of: mount) == .node else { return false }
     if mount.source.hasSuffix(".sock") || systemFolders.contains(where: mount.source.isWithin) { return false }
     let holdsState = description.paths.isEmpty || description.paths.contains { $0.isWithin(folder: mount.target) }
     return !(holdsState && description.storage == .shared)

@@ -1,6 +1,7 @@
 import Capture
 import EngineTypes
 import SimBase
+import SwarmModel
 
 /// Infers which services each service calls, and which of those it needs for every request.
 ///
@@ -160,7 +161,7 @@ struct ServiceDependencyAnalyzer {
   /// Guesses whether a service is a reverse proxy. An image that is not in the catalogue and publishes both ports 80
   /// and 443 usually is one.
   private func looksLikeProxy(_ app: CatalogedService) -> Bool {
-    let targets = app.service.ports.compactMap { $0["target"].int }
+    let targets = app.service.ports.map(\.targetPort)
     return app.reason == nil && role(of: app) == .app && targets.contains(80) && targets.contains(443)
   }
 
@@ -170,7 +171,7 @@ struct ServiceDependencyAnalyzer {
     if hasRoutes(proxy) || !descriptions[existing: proxy.service.name].needs.isEmpty { return }
     let called = Set(descriptions.values.flatMap(\.needs))
     for app in servicesSharingNetwork(with: proxy) where role(of: app) == .app && !called.contains(app.service.name) {
-      if app.service.ports.contains(where: { !$0["published"].isNull }) { continue }
+      if app.service.ports.contains(where: { $0.publishedPort != 0 }) { continue }
       addCall(from: proxy, to: app, mayBeNeeded: true, evidence: "an app beside a proxy whose routes are unknown")
     }
   }

@@ -1,127 +1,114 @@
+import Capture
 import DockerCLI
 import EngineTypes
 import SimBase
+import SwarmModel
 
-/// One service of a stack file, with its networks, mounts and files resolved against the rest of that file.
+/// One service of a stack file or a captured swarm: its spec, and what a spec does not say.
 struct StackService: Sendable {
-  struct Mount: Sendable {
-    /// `volume`, `bind` or `tmpfs`.
-    let type: String
-    /// The volume's full name, or the path on the node. Empty for an anonymous volume.
-    let source: String
-    let target: String
-    let isWritable: Bool
-    /// The volume's entry under the stack file's `volumes`; null for other mounts.
-    let volume: JSON
+  /// The `build:` of a stack file.
+  struct Build: Sendable {
+    let context: String?
+    let dockerfile: String?
+    let target: String?
+    let arguments: SortedMap<String, String>
   }
 
-  /// The name in the swarm, such as `s_web`.
-  let name: String
+  /// The service's spec, in which networks have their names instead of IDs.
+  let spec: ServiceSpec
+  let container: ContainerSpec
   /// The key in the stack file, such as `web`.
   let shortName: String
   let stackName: String
   /// The folder of the stack's first file.
   let folder: String
-  /// The service's entry in the stack file, in long syntax.
-  let definition: JSON
-  let networks: [String]
   /// The networks that the service's own stack creates.
   let privateNetworks: [String]
-  let mounts: [Mount]
   /// For each config and secret, its path in the container and the user's file. An external one has no file.
   let injectedFiles: [(target: String, source: String?)]
   /// The lowercase names under which other services on its networks find it.
   let hostNames: [String]
-}
+  var build: Build?
+  /// The full names of the services under `depends_on`.
+  var dependsOn: [String] = []
 
-extension StackService {
-  init(named name: String, in stack: MergedStackDefinition, folder: String) {
-    let definition = stack.services[name] ?? .null
-    self.name = name
-    self.definition = definition
+  static let stackLabel: String = "com.docker.stack.namespace"
+
+  /// `ownNetworks` are those that the service's stack creates. The files of configs and secrets are given by name.
+  init(
+    _ spec: ServiceSpec, folder: String, ownNetworks: [String] = [], configFiles: [String: String] = [:],
+    secretFiles: [String: String] = [:]
+  ) {
+    var container = spec.task.container ?? ContainerSpec()
+    for index in container.mounts.indices { container.mounts[index].target = cleanPath(container.mounts[index].target) }
+    self.spec = spec
+    self.container = container
     self.folder = folder
-    stackName = stack.name
-    shortName = String(name.dropFirst(stack.name.count + 1))
-    hostNames = Self.hostNames(of: definition, names: [shortName, name])
-    let keys = (definition["networks"].fields ?? []).map(\.key)
-    networks = (keys.isEmpty ? ["default"] : keys).map { stack.fullName(ofKey: $0, inSection: "networks") }
-    privateNetworks = networks.filter { stack.networks[$0]?["external"].bool != true }
-    mounts = (definition["volumes"].array ?? []).map { Mount($0, in: stack) }
-    let sections = [("configs", stack.configs, "/"), ("secrets", stack.secrets, "/run/secrets/")]
-    injectedFiles = sections.flatMap { section, objects, defaultFolder in
-      (definition[section].array ?? []).map { reference in
-        let key = reference["source"].string ?? ""
-        let target = reference["target"].string ?? key
-        let object = objects[stack.fullName(ofKey: key, inSection: section)]
-        return (target.hasPrefix("/") ? target : defaultFolder + target, object?["file"].string)
-      }
+    stackName = spec.annotations.labels[Self.stackLabel] ?? ""
+    shortName = String(spec.name.trimmingPrefix(stackName + "_"))
+    privateNetworks = spec.joinedNetworks.map(\.target).filter(ownNetworks.contains)
+    let configs = container.configs.map { ($0.file, "/", configFiles[$0.configName]) }
+    let secrets = container.secrets.map { ($0.file, "/run/secrets/", secretFiles[$0.secretName]) }
+    injectedFiles = (configs + secrets).compactMap { file, defaultFolder, source in
+      guard let path = file?.name else { return nil }
+      return (path.hasPrefix("/") ? path : defaultFolder + path, source)
+    }
+    let ownNames = [shortName, spec.name].flatMap { [$0, "tasks." + $0] }
+    let otherNames = spec.joinedNetworks.flatMap(\.aliases) + [container.hostname]
+    hostNames = (ownNames + otherNames).filter { !$0.isEmpty }.map { $0.lowercased() }
+  }
+
+  /// The name in the swarm, such as `s_web`.
+  var name: String { spec.name }
+  /// Whether the service is known only from a captured swarm, and from no stack file.
+  var isCaptured: Bool { folder == ExperimentInputReader.capturedFolder }
+  /// The image as the user wrote it. The digest of a captured service was added by docker.
+  var image: String { isCaptured ? String(container.image.prefix { $0 != "@" }) : container.image }
+  var networks: [String] { spec.joinedNetworks.map(\.target) }
+  var mounts: [Mount] { container.mounts }
+  /// The number of tasks of a replicated service or job; 1 for a global one.
+  var replicas: Int {
+    switch spec.mode {
+    case .replicated(let count), .replicatedJob(_, let count): min(InputLimits.tasks, Int(clamping: count))
+    case .global, .globalJob: 1
     }
   }
-
-  var image: String { definition["image"].string ?? "" }
-  var isGlobal: Bool { definition["deploy"]["mode"] == "global" }
-  /// The number of replicas of a replicated service.
-  var replicas: Int { Int(definition["deploy"]["replicas"].int ?? 1) }
   /// Whether the service is neither a job nor scaled to zero.
-  var keepsRunning: Bool { definition["deploy"]["mode"].string?.hasSuffix("job") != true && replicas != 0 }
-  var ports: [JSON] { definition["ports"].array ?? [] }
-  var hasHostModePort: Bool { ports.contains { $0["mode"] == "host" } }
+  var keepsRunning: Bool { !spec.mode.isJob && replicas != 0 }
+  var ports: [PortConfig] { spec.endpoint?.ports ?? [] }
   var mountsDockerSocket: Bool { mounts.contains { $0.source.hasSuffix("/docker.sock") } }
-  var dependsOn: [String] { Self.stringsFromScalarOrList(definition["depends_on"]).map { "\(stackName)_\($0)" } }
-  /// The entrypoint followed by the command.
-  var arguments: [String] {
-    Self.stringsFromScalarOrList(definition["entrypoint"]) + Self.stringsFromScalarOrList(definition["command"])
+  /// The entrypoint followed by the command, without the markers of hidden values.
+  var arguments: [String] { (container.command + container.args).map { HiddenValue($0)?.kept ?? $0 } }
+  var variables: [(key: String, value: String)] {
+    container.env.map { variable in
+      let name = variable.prefix { $0 != "=" }
+      let kept = (HiddenValue(variable)?.kept ?? variable).dropFirst(name.count + 1)
+      // A variable whose whole value is hidden is still set.
+      return (String(name), String(kept.isEmpty ? variable.dropFirst(name.count + 1) : kept))
+    }
   }
-  var variables: [(key: String, value: String)] { Self.keyValuePairs(definition["environment"]) }
   /// The labels of the service, as opposed to those of its containers.
-  var labels: [(key: String, value: String)] { Self.keyValuePairs(definition["deploy"]["labels"]) }
-  var containerLabels: [(key: String, value: String)] { Self.keyValuePairs(definition["labels"]) }
+  var labels: [(key: String, value: String)] { spec.annotations.labels.map { ($0.key, $0.value) } }
+  var containerLabels: [(key: String, value: String)] { container.labels.map { ($0.key, $0.value) } }
 
-  static func hostNames(of definition: JSON, names own: [String]) -> [String] {
-    let aliases = (definition["networks"].fields ?? []).flatMap { Self.stringsFromScalarOrList($0.value["aliases"]) }
-    let names =
-      own.flatMap { [$0, "tasks." + $0] } + aliases + Self.stringsFromScalarOrList(definition["hostname"])
-    return names.map { $0.lowercased() }
-  }
-
-  /// How long a new task may fail its health check before it is replaced; nil if the stack file defines no check.
+  /// How long a new task may fail its health check before it is replaced; nil if the spec defines no check.
   var healthCheckTolerance: Duration? {
-    let check = definition["healthcheck"]
-    if check.isNull || check["disable"].bool == true { return nil }
-    func healthCheckDuration(forKey key: String) -> Duration? { check[key].string.flatMap { Duration(go: $0) } }
-    return (healthCheckDuration(forKey: "start_period") ?? .zero)
-      + (healthCheckDuration(forKey: "interval") ?? .seconds(30))
-      * min(1_000, check["retries"].int ?? 3)
+    guard let check = container.healthcheck, check.test.first != "NONE" else { return nil }
+    let interval = check.interval > .zero ? min(check.interval, .hours(24)) : .seconds(30)
+    let retries = check.retries > 0 ? min(check.retries, 1_000) : 3
+    return min(max(check.startPeriod, .zero), .hours(24)) + interval * retries
   }
 
   func sharesNetwork(with other: StackService) -> Bool {
-    networks.contains { $0 != "host" && other.networks.contains($0) }
+    spec.joinedNetworks.contains { own in
+      own.target != "host" && other.spec.joinedNetworks.contains { $0.target == own.target }
+    }
   }
 
   /// Returns the first argument, or variable as `NAME=value`, that matches one of the patterns.
   func firstSetting(matching patterns: [String]) -> String? {
     let settings = arguments + variables.map { "\($0.key)=\($0.value)" }
     return patterns.first { pattern in settings.contains { $0.matches(wildcard: pattern) } }
-  }
-
-  private static func stringsFromScalarOrList(_ value: JSON) -> [String] {
-    (value.array ?? [value]).compactMap(\.string)
-  }
-
-  private static func keyValuePairs(_ object: JSON) -> [(key: String, value: String)] {
-    (object.fields ?? []).map { ($0.key, $0.value.string ?? "") }
-  }
-}
-
-extension StackService.Mount {
-  fileprivate init(_ entry: JSON, in stack: MergedStackDefinition) {
-    let written = entry["source"].string ?? ""
-    type = entry["type"].string ?? "volume"
-    let isNamedVolume = type == "volume" && !written.isEmpty
-    source = isNamedVolume ? stack.fullName(ofKey: written, inSection: "volumes") : written
-    target = cleanPath(entry["target"].string ?? "/")
-    isWritable = entry["read_only"].bool != true
-    volume = isNamedVolume ? stack.volumes[source] ?? .null : .null
   }
 }
 

@@ -1,9 +1,11 @@
 import Capture
 import DockerCLI
+import EngineAPI
 import EngineTypes
 import OSSupport
 import SimBase
 import SimKernel
+import SwarmModel
 import Timeline
 
 /// Plans one command: runs it as the only scenario of an experiment on copies of a swarm, and reports what it changes.
@@ -115,7 +117,7 @@ package struct DryRun {
     images = new.sorted().map {
       ImageCheck(of: $0, answer: command.registryAnswers[$0] ?? source.registry?($0, command.sendsLogin))
     }
-    spec.plannedServices = command.serviceSpecs
+    spec.plannedServices = command.serviceSpecs.map(ServiceSpec.init(examining:))
     spec.missingImages = images.filter { $0.status == .missing }.map(\.image)
   }
 

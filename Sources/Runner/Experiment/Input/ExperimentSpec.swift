@@ -2,6 +2,7 @@ import Capture
 import EngineTypes
 import LabFiles
 import SimBase
+import SwarmModel
 import World
 
 /// The settings of an experiment from flags or a YAML file, before any stack is read. Each variant has its own spec.
@@ -48,8 +49,8 @@ package struct ExperimentSpec: Sendable {
   package var captured: CapturedSwarm?
   /// The file that `captured` was read from.
   package var capturedFile: String?
-  /// The specs, in the Engine API's shape, that a scenario will send. Their images and bind sources are supplied.
-  var plannedServices: [JSON] = []
+  /// The specs that a scenario will send. Their images and bind sources are supplied.
+  var plannedServices: [ServiceSpec] = []
   /// The images that the captured swarm's registries are known to lack.
   var missingImages: [String] = []
   /// Variables for the stack files. They take precedence over the environment.

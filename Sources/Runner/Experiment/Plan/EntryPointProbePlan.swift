@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SwarmModel
 
 /// The probes of an experiment: one for each published port and proxy route, or those that the user has named.
 struct EntryPointProbePlan {
@@ -35,18 +36,15 @@ struct EntryPointProbePlan {
     var found: [AvailabilityProbe] = []
     var skipped: [String] = []
     for port in service.ports {
-      guard let number = port["published"].int.flatMap({ UInt16(exactly: $0) }), number > 0,
-        port["protocol"].string ?? "tcp" == "tcp"
-      else {
-        let line =
-          "port \(port["target"].text) of \(service.name) is not probed: only TCP ports with a fixed number are"
+      guard let number = UInt16(exactly: port.publishedPort), number > 0, port.protocol == .tcp else {
+        let line = "port \(port.targetPort) of \(service.name) is not probed: only TCP ports with a fixed number are"
         // Clients cannot rely on a port that Swarm chooses, so it is no entry point.
-        if port["published"].isNull { gaps.append(line) } else { skipped.append(line) }
+        if port.publishedPort == 0 { gaps.append(line) } else { skipped.append(line) }
         continue
       }
       var probe = AvailabilityProbe(port: number, rate: spec.rate, timeout: spec.timeout, service: service.name)
-      probe.isHostMode = port["mode"] == "host"
-      probe.targetPort = port["target"].int.flatMap { UInt16(exactly: $0) } ?? number
+      probe.isHostMode = port.mode == .host
+      probe.targetPort = UInt16(exactly: port.targetPort) ?? number
       probe.evidence = "published by \(service.name)"
       found.append(probe)
     }
@@ -87,7 +85,7 @@ struct EntryPointProbePlan {
   ) throws(ExperimentError) {
     guard let known = published.first(where: { $0.port == named.port }) else {
       if application.ignored.contains(where: { name in
-        application.facts[existing: name].service.ports.contains { $0["published"].int == Int64(named.port) }
+        application.facts[existing: name].service.ports.contains { $0.publishedPort == named.port }
       }) {
         return
       }

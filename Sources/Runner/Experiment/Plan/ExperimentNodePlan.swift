@@ -3,6 +3,7 @@ import EngineTypes
 import LabFiles
 import SimBase
 import SwarmManager
+import SwarmModel
 import World
 
 /// The nodes to create for an experiment, with the host names and labels that the stacks' placement constraints need.
@@ -38,16 +39,15 @@ package struct ExperimentNodePlan: Sendable {
 
   /// Plans the experiment's nodes. `managerServices` names the services that work only on a manager. If `supplies` is
   /// true, nodes may be renamed and given resources to meet the services' requirements.
-  init(_ spec: ExperimentSpec, services stackServices: [StackService], managerServices: [String], supplies: Bool)
+  init(_ spec: ExperimentSpec, services: [StackService], managerServices: [String], supplies: Bool)
     throws(ExperimentError)
   {
-    let services = stackServices.map(\.definition)
     managers = spec.managers
     nodes =
       (0..<spec.managers).map { Node(name: "manager\($0 + 1)", isManager: true) }
       + (0..<spec.workers).map { Node(name: "worker\($0 + 1)", isManager: false) }
     let onManager = [try? PlacementConstraint("node.role == manager")].compactMap { $0 }
-    let rules = stackServices.map { service in
+    let rules = services.map { service in
       let own = Self.constraints(of: service)
       return managerServices.contains(service.name) && !own.contains { $0.key == "node.role" } ? own + onManager : own
     }
@@ -74,7 +74,7 @@ package struct ExperimentNodePlan: Sendable {
     nodes = captured
     managers = captured.count(where: \.isManager)
     try applySettings(of: spec, firstNames: captured.map(\.name))
-    findOrAssignZoneLabels(services: services.map(\.definition))
+    findOrAssignZoneLabels(services: services)
   }
 
   /// Gives the nodes the user's settings and labels, which may name a node by its name before any renaming.
@@ -126,17 +126,15 @@ package struct ExperimentNodePlan: Sendable {
   }
 
   func taskCount(of service: StackService) -> Int {
-    service.isGlobal ? eligibleNodeNames(for: service).count : service.replicas
+    service.spec.mode == .global ? eligibleNodeNames(for: service).count : service.replicas
   }
 
   private static func constraints(of service: StackService) -> [PlacementConstraint] {
-    (service.definition["deploy"]["placement"]["constraints"].array ?? []).compactMap {
-      try? PlacementConstraint($0.string ?? "")
-    }
+    (service.spec.task.placement?.constraints ?? []).compactMap { try? PlacementConstraint($0) }
   }
 
-  private static func replicaCount(_ service: JSON) -> Int {
-    service["deploy"]["mode"] == "global" ? .max : Int(service["deploy"]["replicas"].int ?? 1)
+  private static func replicaCount(_ service: StackService) -> Int {
+    service.spec.mode == .global ? .max : service.replicas
   }
 
   private mutating func assignRequiredHostname(
@@ -188,21 +186,17 @@ package struct ExperimentNodePlan: Sendable {
     }
   }
 
-  private mutating func addRequiredGenericResources(for service: JSON) {
-    for entry in service["deploy"]["resources"]["reservations"]["generic_resources"].array ?? [] {
-      guard let kind = entry["discrete_resource_spec"]["kind"].string, !kind.contains("="),
-        let count = entry["discrete_resource_spec"]["value"].int, count > nodes[0].genericResources[kind] ?? 0
-      else { continue }
+  private mutating func addRequiredGenericResources(for service: StackService) {
+    for case .discrete(let kind, let count) in service.spec.task.resources?.reservations?.generic ?? [] {
+      guard !kind.isEmpty, !kind.contains("="), count > nodes[0].genericResources[kind] ?? 0 else { continue }
       for index in nodes.indices { nodes[index].genericResources[kind] = count }
       assumptions.append("every node offers \(count) of the resource \(kind)")
     }
   }
 
   /// Finds the labels that define zones. If a service spreads over a label that no new node has, assigns three zones.
-  private mutating func findOrAssignZoneLabels(services: [JSON]) {
-    let spreads = services.flatMap { $0["deploy"]["placement"]["preferences"].array ?? [] }.compactMap {
-      $0["spread"].string
-    }
+  private mutating func findOrAssignZoneLabels(services: [StackService]) {
+    let spreads = services.flatMap { $0.spec.task.placement?.preferences ?? [] }
     let spreadKeys = spreads.filter { $0.hasPrefix("node.labels.") }.map { String($0.dropFirst(12)) }
     for key in spreadKeys where !nodes.contains(where: { $0.labels.contains(key) || $0.capturedID != nil }) {
       for index in nodes.indices { nodes[index].labels[key] = ["a", "b", "c"][index % 3] }

@@ -2,6 +2,7 @@ import DockerCLI
 import EngineTypes
 import Personas
 import SimBase
+import SwarmModel
 import World
 
 /// An experiment that is ready to run. Its stacks have been parsed and analysed, and the nodes and other resources that
@@ -65,8 +66,7 @@ package struct ExperimentPlan: Sendable {
       isReal || restore != nil || facts.contains(where: \.isTraefik)
       ? nil : GeneratedTraefikStack(for: own.filter(\.keepsRunning))
     if let suppliedProxy { facts += try suppliedProxy.loadProxyServices(in: host, reading: input) }
-    let planned = spec.plannedServices.map { CapturedService(["Spec": $0], tasks: [], usableNodes: []) }
-    let plannedServices = planned.map { StackService($0, networks: [:], configFiles: [:]) }
+    let plannedServices = spec.plannedServices.map { StackService($0, folder: ExperimentInputReader.capturedFolder) }
     let all = own + later.flatMap(\.services) + plannedServices
     let managerServices = facts.filter(\.needsManager).map(\.service.name)
     let cluster =
@@ -93,7 +93,7 @@ package struct ExperimentPlan: Sendable {
       standIns: Self.standInBehaviors(for: application, probes: probes), outsideServers: supplies.servers, input)
     catalog = images.catalog
     catalog.captured = restore?.environment(
-      laterImages: all.map(\.image) + planned.map(\.image), missingImages: spec.missingImages)
+      laterImages: all.map(\.image) + plannedServices.map(\.container.image), missingImages: spec.missingImages)
     let pluginNotes =
       isReal || restore != nil ? [] : deployed.flatMap { Self.replacePluginVolumesWithLocal(of: $0, in: host) }
     files = input.recorded

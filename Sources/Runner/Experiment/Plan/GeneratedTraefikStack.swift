@@ -2,6 +2,7 @@ import ClusterControl
 import DockerCLI
 import EngineTypes
 import SimBase
+import SwarmModel
 
 /// The Traefik service that an experiment adds when the stacks have Traefik labels but do not run Traefik.
 ///
@@ -64,7 +65,7 @@ struct GeneratedTraefikStack: Sendable {
   /// port if that one is taken.
   private static func assignPorts(to names: [String], besides services: [StackService]) -> [(name: String, port: Int64)]
   {
-    var taken = Set(services.flatMap(\.ports).compactMap { $0["published"].int })
+    var taken = Set(services.flatMap(\.ports).map { Int64($0.publishedPort) })
     return (names.isEmpty ? ["web"] : names).map { name in
       var port: Int64 = ["secure", "https", "tls", "ssl"].contains(where: name.includes) ? 443 : 80
       while !taken.insert(port).inserted { port += 1 }

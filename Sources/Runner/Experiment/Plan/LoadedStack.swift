@@ -1,6 +1,8 @@
 import DockerCLI
+import EngineAPI
 import EngineTypes
 import SimBase
+import SwarmModel
 
 /// A stack whose files have been read and merged, as `docker stack deploy` would.
 struct LoadedStack: Sendable {
@@ -9,6 +11,7 @@ struct LoadedStack: Sendable {
   let folder: String
   /// The variables that the files use and that are not set.
   let unsetVariables: [String]
+  let services: [StackService]
 
   init(_ stack: ExperimentSpec.Stack, in host: ExperimentDockerCLIEnvironment, reading input: ExperimentInputReader)
     throws(ExperimentError)
@@ -30,12 +33,38 @@ struct LoadedStack: Sendable {
       throw .badInput(
         StackErrorFormatter(errorMessage: error.message, files: texts, unsetVariables: host.unsetVariables).message)
     }
+    services = Self.services(of: definition, folder: folder)
     let locator = StackErrorFormatter(errorMessage: "", files: texts, unsetVariables: [])
     unsetVariables = host.unsetVariables.filter { locator.sourceLocation(ofVariable: $0) != nil }
   }
 
-  var services: [StackService] {
-    definition.services.keys.map { StackService(named: $0, in: definition, folder: folder) }
+  private static func services(of stack: MergedStackDefinition, folder: String) -> [StackService] {
+    func files(of objects: SortedMap<String, JSON>) -> [String: String] {
+      Dictionary(uniqueKeysWithValues: objects.map { ($0.key, $0.value["file"].string) }).compactMapValues { $0 }
+    }
+    return stack.services.map { entry, json in
+      var spec = ServiceSpec(examining: json)
+      spec.annotations.labels[StackService.stackLabel] = stack.name
+      // Docker sorts the ports. Probes keep the order of the file.
+      let written = (entry["ports"].array ?? []).map { $0["published"].int ?? 0 }
+      spec.endpoint?.ports.sort {
+        written.firstIndex(of: Int64($0.publishedPort)) ?? 0 < written.firstIndex(of: Int64($1.publishedPort)) ?? 0
+      }
+      let ownNetworks = spec.joinedNetworks.map(\.target).filter { stack.networks[$0]?["external"].bool != true }
+      var service = StackService(
+        spec, folder: folder, ownNetworks: ownNetworks, configFiles: files(of: stack.configs),
+        secretFiles: files(of: stack.secrets))
+      service.dependsOn = entry["depends_on"].strings.map { "\(stack.name)_\($0)" }
+      let build = entry["build"]
+      if !build.isNull {
+        service.build = StackService.Build(
+          context: build["context"].string, dockerfile: build["dockerfile"].string, target: build["target"].string,
+          arguments: SortedMap((build["args"].fields ?? []).compactMap { field in
+            field.value.string.map { (field.key, $0) }
+          }))
+      }
+      return service
+    }
   }
 
   /// The keys of the volumes that need a volume plugin.

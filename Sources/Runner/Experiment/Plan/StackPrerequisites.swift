@@ -5,6 +5,7 @@ import EngineTypes
 import Shell
 import SimBase
 import SimServers
+import SwarmModel
 
 /// The networks, secrets, configs, files and servers that must exist before the stack files are deployed.
 struct StackPrerequisites: Sendable {
@@ -55,30 +56,30 @@ struct StackPrerequisites: Sendable {
       + configs.map { "external config \($0) holds a placeholder" }
     guard reachesNodes else { return }
     assumptions += externalObjects(in: \.volumes).map { "external volume \($0) is local to each node, and empty" }
-    let capturedPaths = capturedServices.flatMap(\.mounts).filter { $0.type == "bind" }.map(\.source)
+    let capturedPaths = capturedServices.flatMap(\.mounts).filter { $0.kind == .bind }.map(\.source)
     createBindSources(
-      stacks.map { (Self.bindSources(of: $0.definition), $0.folder) } + [(capturedPaths, nil)], reading: input)
+      stacks.map { (Self.bindSources(of: $0), $0.folder) } + [(capturedPaths, nil)], reading: input)
     assumptions += bindAssumptions
-    collectExternalServers(of: descriptions)
+    collectExternalServers(of: stacks)
   }
 
-  private static func bindSources(of stack: MergedStackDefinition) -> [String] {
-    let binds = stack.services.values.flatMap { $0["volumes"].array ?? [] }.filter { $0["type"] == "bind" }
-    let devices = stack.volumes.values.map { $0["driver_opts"] }.filter { $0["o"].string?.includes("bind") == true }
-    return (binds.map { $0["source"] } + devices.map { $0["device"] }).compactMap(\.string)
+  private static func bindSources(of stack: LoadedStack) -> [String] {
+    let binds = stack.services.flatMap(\.mounts).filter { $0.kind == .bind }
+    let options = stack.definition.volumes.values.map { $0["driver_opts"] }
+    let devices = options.filter { $0["o"].string?.includes("bind") == true }
+    return binds.map(\.source) + devices.compactMap { $0["device"].string }
   }
 
-  private mutating func collectExternalServers(of stacks: [MergedStackDefinition]) {
+  private mutating func collectExternalServers(of stacks: [LoadedStack]) {
     func stringOptions(from object: JSON) -> SortedMap<String, String> {
       SortedMap((object.fields ?? []).map { ($0.key, $0.value.string ?? $0.value.text) })
     }
-    let services = stacks.flatMap(\.services.values)
-    let published = services.flatMap { $0["ports"].array ?? [] }.compactMap { $0["published"].int }
-    let collectors = services.compactMap {
-      LogOrFileServerAddress(
-        logDriver: $0["logging"]["driver"].string ?? "", options: stringOptions(from: $0["logging"]["options"]))
+    let services = stacks.flatMap(\.services)
+    let published = services.flatMap(\.ports).map { Int64($0.publishedPort) }
+    let collectors = services.compactMap(\.spec.task.logDriver).compactMap {
+      LogOrFileServerAddress(logDriver: $0.name, options: $0.options ?? Labels())
     }
-    let shares = stacks.flatMap(\.volumes.values).compactMap {
+    let shares = stacks.flatMap(\.definition.volumes.values).compactMap {
       NetworkFileShare(volumeOptions: stringOptions(from: $0["driver_opts"]))
     }
     // A collector on each node is the stack's own if the stack publishes its port.

@@ -1,5 +1,6 @@
 import EngineTypes
 import SimBase
+import SwarmModel
 
 /// Gathers what the real programs of one plan do, over all its runs, and decides which of their tasks serve.
 ///
@@ -29,7 +30,7 @@ package final class RealProgramObserver {
     for name in plan.probes.flatMap(plan.requiredServices) { serverPorts[name] = [] }
     for probe in plan.probes {
       let ports = plan.application.facts[probe.service]?.service.ports ?? []
-      let targets = ports.filter { $0["published"].int == Int64(probe.port) }.compactMap { $0["target"].int }
+      let targets = ports.filter { $0.publishedPort == probe.port }.map(\.targetPort)
       serverPorts[probe.service, default: []].formUnion(targets.compactMap { UInt16(exactly: $0) })
     }
   }

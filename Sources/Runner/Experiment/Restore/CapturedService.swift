@@ -1,4 +1,5 @@
 import Engine
+import EngineAPI
 import EngineTypes
 import OSSupport
 import SimBase
@@ -25,7 +26,7 @@ struct CapturedService: Sendable {
 
   /// The service, as `GET /services` lists it.
   let object: JSON
-  let name: String
+  let spec: ServiceSpec
   /// One task for each slot, and the pending replacements of a stuck start-first update.
   private(set) var tasks: [Task] = []
   /// Whether an update waits for a new task that cannot be placed.
@@ -36,21 +37,21 @@ struct CapturedService: Sendable {
   /// `usableNodes` has the IDs of the nodes that are neither down nor drained.
   init(_ object: JSON, tasks objects: [JSON], usableNodes: Set<String>) {
     self.object = object
-    name = object["Spec"]["Name"].string ?? ""
+    spec = ServiceSpec(examining: object["Spec"])
     let iteration = object["JobStatus"]["JobIteration"]["Index"].int ?? 0
     let all = objects.filter { $0["JobIteration"]["Index"].int ?? 0 == iteration }
       .map { Task($0, serviceImage: image) }.filter { $0.desiredState != .remove }
     // An unchanged deployment clears the status of an update, although the update goes on.
     let hasTasksToReplace = all.contains { $0.isWanted && $0.outdatedFields.contains { $0 != "Placement" } }
     let isUnfinished = isUpdating || (updateState.isEmpty && hasTasksToReplace)
-    isUpdateStuck = isUnfinished && !isJob && all.contains(where: \.isPendingWithCurrentSpec)
+    isUpdateStuck = isUnfinished && !spec.mode.isJob && all.contains(where: \.isPendingWithCurrentSpec)
     var slots = SortedMap<String, Task>()
     for var task in all {
       // A task that has ended holds its slot until the swarm replaces it.
       if task.state.isTerminal, task.desiredState <= .running { task.state = .assigned }
       if task.isWanted, let node = task.node, !usableNodes.contains(node) {
         // The swarm was about to move this task.
-        if isGlobal { continue }
+        if spec.mode.isGlobal { continue }
         task.node = nil
         task.state = .pending
       }
@@ -62,18 +63,15 @@ struct CapturedService: Sendable {
     tasks = slots.values + (isUpdateStuck ? replacements : [])
     programs = Set(all.map(\.image) + [image]).sorted().map { image in
       CapturedEnvironment.Program(
-        image: image, commandLine: container["Command"].strings + container["Args"].strings,
-        configs: (container["Configs"].array ?? []).compactMap { $0["ConfigName"].string },
+        image: image, commandLine: container.command + container.args,
+        configs: container.configs.map(\.configName),
         settings: settingsThatMayFail, outcome: outcome(of: all.filter { $0.image == image }))
     }
   }
 
-  var spec: JSON { object["Spec"] }
-  var template: JSON { spec["TaskTemplate"] }
-  var container: JSON { template["ContainerSpec"] }
-  var image: String { container["Image"].string ?? "" }
-  var isGlobal: Bool { !spec["Mode"]["Global"].isNull || !spec["Mode"]["GlobalJob"].isNull }
-  var isJob: Bool { !spec["Mode"]["ReplicatedJob"].isNull || !spec["Mode"]["GlobalJob"].isNull }
+  var name: String { spec.name }
+  var container: SwarmModel.ContainerSpec { spec.task.container ?? .init() }
+  var image: String { container.image }
   var isRunning: Bool { tasks.contains(where: \.isRunning) }
   var updateState: String { object["UpdateStatus"]["State"].string ?? "" }
   var isUpdatePaused: Bool { ["paused", "rollback_paused"].contains(updateState) }
@@ -88,23 +86,21 @@ struct CapturedService: Sendable {
 
   /// The value of `CapturedEnvironment.Program.settings`.
   private var settingsThatMayFail: [String] {
-    let mounts: [String] = (container["Mounts"].array ?? []).map { $0["Source"].string ?? "" }
-    let secrets: [String] = (container["Secrets"].array ?? []).compactMap { $0["SecretName"].string }
-    let memoryLimit: Int64 = template["Resources"]["Limits"]["MemoryBytes"].int ?? 0
-    return container["Env"].strings + mounts + secrets + [String(memoryLimit)]
+    let memoryLimit: Int64 = spec.task.resources?.limits?.memoryBytes ?? 0
+    return container.env + container.mounts.map(\.source) + container.secrets.map(\.secretName) + [String(memoryLimit)]
   }
 
-  private func slotKey(of task: Task) -> String { isGlobal ? task.node ?? "" : String(task.slot) }
+  private func slotKey(of task: Task) -> String { spec.mode.isGlobal ? task.node ?? "" : String(task.slot) }
 
   /// Returns what the tasks of one image show about its program.
   private func outcome(of tasks: [Task]) -> CapturedEnvironment.Outcome {
     let hasCompleted = tasks.contains { $0.state == .complete }
-    if tasks.contains(where: \.isRunning) { return isJob && hasCompleted ? .completes : .runs }
+    if tasks.contains(where: \.isRunning) { return spec.mode.isJob && hasCompleted ? .completes : .runs }
     // A task that cannot be placed says nothing about the program, and neither does the one that it replaces.
-    if !isJob, tasks.contains(where: { $0.isWanted && $0.state < .assigned }) { return .runs }
+    if !spec.mode.isJob, tasks.contains(where: { $0.isWanted && $0.state < .assigned }) { return .runs }
     if hasCompleted { return .completes }
     if tasks.contains(where: { $0.state == .failed || $0.state == .rejected }) { return .fails }
-    return isJob ? .completes : .runs
+    return spec.mode.isJob ? .completes : .runs
   }
 }
 

@@ -4,6 +4,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 import SwarmManager
+import SwarmModel
 
 /// A captured swarm, prepared for `SwarmRestorer`. It depends on no seed, and reads no file of this machine.
 struct RestorePlan: Sendable {
@@ -32,14 +33,32 @@ struct RestorePlan: Sendable {
     }
     var configFiles: [String: String] = [:]
     for (index, config) in swarm.configs.enumerated() {
-      guard let id = config["ID"].string, let content = Base64.decode(config["Spec"]["Data"].string ?? ""),
+      guard let name = config["Spec"]["Name"].string, let content = Base64.decode(config["Spec"]["Data"].string ?? ""),
         !HiddenValue.isSubstitute(content)
       else { continue }
-      configFiles[id] = input.addCapturedFile(content, named: "config-\(index)")
+      configFiles[name] = input.addCapturedFile(content, named: "config-\(index)")
     }
     let networks = Dictionary(swarm.networks.map { ($0["Id"].string ?? "", $0) }) { first, _ in first }
-    stackServices = services.map { StackService($0, networks: networks, configFiles: configFiles) }
+    stackServices = services.map { Self.describe($0.spec, networks: networks, configFiles: configFiles) }
     gaps += services.flatMap(Self.gaps)
+  }
+
+  /// `networks` has the captured networks by ID. One that is not among them is the node's own.
+  private static func describe(_ captured: ServiceSpec, networks: [String: JSON], configFiles: [String: String])
+    -> StackService
+  {
+    var spec = captured
+    var ownNetworks: [String] = []
+    spec.task.networks = captured.joinedNetworks
+    for (index, attachment) in captured.joinedNetworks.enumerated() {
+      let network = networks[attachment.target] ?? .null
+      let name = network["Name"].string ?? "host"
+      spec.task.networks[index].target = name
+      let stack = network["Labels"][StackService.stackLabel].string
+      if stack != nil, stack == spec.annotations.labels[StackService.stackLabel] { ownNetworks.append(name) }
+    }
+    return StackService(
+      spec, folder: ExperimentInputReader.capturedFolder, ownNetworks: ownNetworks, configFiles: configFiles)
   }
 
   var isAutolocked: Bool { swarm.swarm["Spec"]["EncryptionConfig"]["AutoLockManagers"] == true }
@@ -111,14 +130,14 @@ struct RestorePlan: Sendable {
       $0.object["Version"]["Index"].int ?? 0 < $1.object["Version"]["Index"].int ?? 0
     }) {
       environment.programs[service.name] = service.programs
-      environment.healthChecks[service.name] = service.container["Healthcheck"]["Test"].array?.compactMap(\.string)
+      environment.healthChecks[service.name] = service.container.healthcheck.flatMap { $0.test.isEmpty ? nil : $0.test }
       for program in service.programs {
         describe(program.image) { entry, reference in
           guard reference.digest != nil, reference.tag != nil || entry.digest == nil,
             program.image == service.image || entry.digest == nil
           else { return }
           entry.digest = reference.digest
-          entry.platforms = service.template["Placement"]["Platforms"].array ?? []
+          entry.platforms = service.object["Spec"]["TaskTemplate"]["Placement"]["Platforms"].array ?? []
         }
       }
     }
@@ -151,17 +170,16 @@ struct RestorePlan: Sendable {
     if service.tasks.contains(where: { $0.finalSchedulerError != nil }) {
       lines.append("its pending tasks from before its last update are assumed to stay pending, even if a node fits")
     }
-    if service.isJob, !service.hasEndingTasks { lines.append("the job was running; here it does not end") }
-    for mount in service.container["Mounts"].array ?? [] {
-      let driver = mount["VolumeOptions"]["DriverConfig"]
-      let volume = mount["Source"].string ?? ""
-      if mount["Type"] == "cluster" {
-        lines.append("the cluster volume \(volume) is not restored, so new tasks stay pending")
-      } else if !["", "local"].contains(driver["Name"].string ?? "") || driver["Options"].fields?.isEmpty == false {
-        lines.append("the volume \(volume) mounts without its driver and options")
+    if service.spec.mode.isJob, !service.hasEndingTasks { lines.append("the job was running; here it does not end") }
+    for mount in service.container.mounts {
+      let driver = mount.volumeOptions?.driver
+      if mount.kind == .cluster {
+        lines.append("the cluster volume \(mount.source) is not restored, so new tasks stay pending")
+      } else if !["", "local"].contains(driver?.name ?? "") || driver?.options?.isEmpty == false {
+        lines.append("the volume \(mount.source) mounts without its driver and options")
       }
     }
-    if let driver = service.template["LogDriver"]["Name"].string, !["", "json-file", "local", "none"].contains(driver) {
+    if let driver = service.spec.task.logDriver?.name, !["", "json-file", "local", "none"].contains(driver) {
       lines.append("its logs stay on the node, and do not go to \(driver)")
     }
     return lines.map { "\(service.name): \($0)" }

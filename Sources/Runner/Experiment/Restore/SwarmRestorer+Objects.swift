@@ -52,13 +52,14 @@ extension SwarmRestorer {
   }
 
   mutating func create(_ service: CapturedService) throws(ExperimentError) {
-    var container = service.container
+    // The spec is sent as it was captured, so that the lab's manager judges every field.
+    var body = service.object["Spec"]
+    var template = body["TaskTemplate"]
+    var container = template["ContainerSpec"]
     container[field: "Secrets"] = translating("SecretID", in: container["Secrets"])
     container[field: "Configs"] = translating("ConfigID", in: container["Configs"])
-    var template = service.template
     template[field: "ContainerSpec"] = container
     template[field: "Networks"] = translating("Target", in: template["Networks"])
-    var body = service.spec
     body[field: "TaskTemplate"] = template
     body[field: "Networks"] = translating("Target", in: body["Networks"])
     let tasks: [JSON] = service.tasks.map { task in

@@ -1,3 +1,4 @@
+import EngineAPI
 import EngineTypes
 import SimBase
 import SimKernel
@@ -6,19 +7,6 @@ import SwarmStore
 
 /// The services and tasks that a manager knows at one moment.
 struct SwarmStateSnapshot: Equatable {
-  /// The settings and the update status of a service, as far as findings depend on them.
-  struct Service: Equatable {
-    var isGlobal: Bool = false
-    var hasHealthCheck: Bool = false
-    var updatesStartFirst: Bool = false
-    var constraints: [String] = []
-    /// Whether the restart policy has a condition or a maximum number of attempts.
-    var limitsRestarts: Bool = false
-    /// The state of the last update, as the Engine API names it; empty if there has been none.
-    var updateState: String = ""
-    var updateMessage: String = ""
-  }
-
   struct Task: Equatable {
     let id: String
     /// The name of the task's node; empty while the task is unassigned.
@@ -31,8 +19,10 @@ struct SwarmStateSnapshot: Equatable {
     var isRunning: Bool { isWanted && state == "running" }
   }
 
-  /// The services by name.
-  private(set) var services: [String: Service] = [:]
+  /// The specs of the services by name.
+  private(set) var specs: [String: Shared<ServiceSpec>] = [:]
+  /// The state and the message of each service's last update, if it has had one.
+  private(set) var updates: [String: UpdateStatus] = [:]
   /// The tasks of each service that has any, least recently updated first.
   private var tasksByService: [String: [Task]] = [:]
   /// The number of running tasks on each node that has any, by the node's name.
@@ -51,7 +41,11 @@ struct SwarmStateSnapshot: Equatable {
     for object in objects {
       let name = object["Spec"]["Name"].string ?? ""
       serviceNames[object["ID"].string ?? ""] = name
-      services[name] = Service(object)
+      specs[name] = Shared(ServiceSpec(examining: object["Spec"]))
+      let state = (0...UpdateState.rollbackCompleted.rawValue).compactMap(UpdateState.init).first {
+        $0.apiName == object["UpdateStatus"]["State"].string
+      }
+      addUpdate(state, message: object["UpdateStatus"]["Message"].string, toService: name)
     }
     let versions = tasks.map { $0["Version"]["Index"].int ?? 0 }
     for index in tasks.indices.sorted(by: { versions[$0] < versions[$1] }) {
@@ -72,7 +66,8 @@ struct SwarmStateSnapshot: Equatable {
     readyNodeNames = store.nodes.values.filter { $0.value.status.state == .ready }.compactMap { names[$0.value.id] }
     for service in store.services.values {
       let name = service.value.name
-      services[name] = Service(service.value)
+      specs[name] = service.value.spec
+      addUpdate(service.value.updateStatus?.state, message: service.value.updateStatus?.message, toService: name)
       for stored in store.tasks(of: service.value.id).sorted(by: { $0.value.meta.version < $1.value.meta.version }) {
         let task = Task(
           id: stored.value.id.description, node: stored.value.nodeID.flatMap { names[$0] } ?? "",
@@ -82,6 +77,14 @@ struct SwarmStateSnapshot: Equatable {
         add(task, toService: name)
       }
     }
+  }
+
+  private mutating func addUpdate(_ state: UpdateState?, message: String?, toService service: String) {
+    guard let state, state != .unknown else { return }
+    var status = UpdateStatus()
+    status.state = state
+    status.message = message ?? ""
+    updates[service] = status
   }
 
   private mutating func add(_ task: Task, toService service: String) {
@@ -100,34 +103,5 @@ struct SwarmStateSnapshot: Equatable {
   func lastError(of service: String) -> String? {
     let failing = tasks(of: service).filter { !$0.error.isEmpty }
     return (failing.last(where: \.isWanted) ?? failing.last)?.error
-  }
-}
-
-extension SwarmStateSnapshot.Service {
-  fileprivate init(_ object: JSON) {
-    let spec = object["Spec"]
-    let task = spec["TaskTemplate"]
-    let restart = task["RestartPolicy"]
-    self.init()
-    isGlobal = !spec["Mode"]["Global"].isNull
-    hasHealthCheck = !task["ContainerSpec"]["Healthcheck"].isNull
-    updatesStartFirst = spec["UpdateConfig"]["Order"] == "start-first"
-    constraints = task["Placement"]["Constraints"].array?.compactMap(\.string) ?? []
-    limitsRestarts = restart["Condition"].string ?? "any" != "any" || restart["MaxAttempts"].int ?? 0 > 0
-    updateState = object["UpdateStatus"]["State"].string ?? ""
-    updateMessage = object["UpdateStatus"]["Message"].string ?? ""
-  }
-
-  fileprivate init(_ service: SwarmModel.Service) {
-    let spec = service.spec.value
-    self.init()
-    isGlobal = spec.mode == .global
-    hasHealthCheck = spec.task.container?.healthcheck != nil
-    updatesStartFirst = spec.update?.order == .startFirst
-    constraints = spec.task.placement?.constraints ?? []
-    if let restart = spec.task.restart { limitsRestarts = restart.condition != .any || restart.maxAttempts ?? 0 > 0 }
-    guard let status = service.updateStatus else { return }
-    updateState = status.state == .unknown ? "" : status.state.apiName
-    updateMessage = status.message
   }
 }
