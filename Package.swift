@@ -99,6 +99,7 @@ let package = Package(
     module("Cluster", "Chaos", ["Simulation"]),
 
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
+    .target(name: "CCurlCalls", path: "Sources/Platform/CCurlCalls"),
     module("Platform", "EmbeddedFiles", ["CEmbeddedFiles", "OSSupport"]),
     module(
       "Platform", "OSSupport", ["SimBase", nio("NIOConcurrencyHelpers"), library("SystemPackage", "swift-system")]),
@@ -108,6 +109,7 @@ let package = Package(
 
     module("Clients", "DockerCLI", ["Archives", "EngineTypes", "GoTemplate", "YAML"]),
     module("Clients", "EngineTransport", ["DockerCLI", "HTTP"]),
+    module("Clients", "RegistryClient", ["CCurlCalls", "EngineTypes", "OSSupport"]),
     module("Clients", "Compose", ["DockerCLI"]),
     module("Clients", "DockerMachineCLI", ["DockerCLI"]),
     module("Clients", "GuestCLI", ["Compose", "Engine", "OSSupport"]),
@@ -130,6 +132,7 @@ let package = Package(
       "Runner", "ClusterControl",
       ["DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
     module("Runner", "Capture", ["DockerCLI", "EngineTransport", "JQ"]),
+    module("Runner", "ImageLocking", ["Capture", "RegistryClient", "Workloads"]),
     module("Runner", "LabFiles", ["Compose", "ClusterControl", "DockerMachineCLI"]),
     module(
       "Runner", "Experiment", ["Capture", "EmbeddedFiles", "LabFiles", "Personas", "Timeline"],
@@ -148,7 +151,9 @@ let package = Package(
       path: "Sources/App/Bench", swiftSettings: standard),
     .executableTarget(
       name: "swarmlab",
-      dependencies: ["Chaos", "Classroom", "Dockerd", "InProcessBackend", "LiveBackend", "RealSwarmBackend"],
+      dependencies: [
+        "Chaos", "Classroom", "Dockerd", "ImageLocking", "InProcessBackend", "LiveBackend", "RealSwarmBackend",
+      ],
       path: "Sources/App/swarmlab", swiftSettings: standard,
       linkerSettings: [.unsafeFlags(["-Xlinker", "-s"], .when(platforms: [.linux], configuration: .release))]),
 
@@ -173,6 +178,7 @@ let package = Package(
     tests("EngineTests", ["Engine"]),
     tests("EngineTypesTests", ["EngineTypes"]),
     tests("HistoryTests", ["Chaos"]),
+    tests("ImageLockTests", ["ImageLocking", "Personas"], resources: [.copy("Fixtures")]),
     tests("InvariantsTests", ["Simulation"]),
     tests("LeaderTests", ["LeaderRig"]),
     tests("NetToolsTests", ["NetTools"]),

@@ -101,7 +101,7 @@ import Testing
   {
     let stack = "services:\n  web: {image: me/web, ports: ['80:80'], depends_on: [db]}\n  db: {image: mysql}"
     let text = try TestExperiment(stack).plan.applicationDescriptionYAML(seed: 1, simulate: TestExperiment.simulate)
-    #expect(text.includes("      - s_db  # depends_on\n"))
+    #expect(text.includes("      - s_db  # guessed: depends_on\n"))
     func values(_ text: String) -> [String] {
       text.split(separator: "\n").map { String($0.prefix { $0 != "#" }).trimmed() }
     }

@@ -1,6 +1,8 @@
 import ArgumentParser
+import EngineTypes
 import OSSupport
 import Personas
+import Workloads
 import YAML
 
 /// The command-line options that load personas (YAML descriptions of simulated images) and declare servers outside the
@@ -11,6 +13,8 @@ struct SimulatedImageOptions: ParsableArguments {
       "A YAML file, or a folder of them, that describes your own images. (default: $SWARMLAB_PERSONAS)",
       valueName: "path"))
   var personas: String?
+  @Option(help: ArgumentHelp("The file in which `images lock` wrote what your images declare.", valueName: "file"))
+  var imageLock: String?
   @Flag(help: "Fail to pull an image that is neither built in nor described, instead of using a stand-in.")
   var strictImages = false
   @Option(
@@ -29,7 +33,7 @@ struct SimulatedImageOptions: ParsableArguments {
   }
 
   /// Whether any of these options is on the command line.
-  var areGiven: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
+  var areGiven: Bool { personas != nil || imageLock != nil || strictImages || !outsideServer.isEmpty }
 
   /// Loads the simulated image descriptions for a new lab, from `--personas` or `$SWARMLAB_PERSONAS`.
   func loadPersonaCatalog() throws -> ImagePersonaCatalog {
@@ -49,7 +53,25 @@ struct SimulatedImageOptions: ParsableArguments {
       throw LabError.refused(error.description)
     }
     catalog.outsideServers = outsideServer
+    if let imageLock { catalog.imageFacts = try Self.readImageLock(at: imageLock).images }
     return catalog
+  }
+
+  /// Reads a lock, and warns if the stack files from which it was made now name other images.
+  private static func readImageLock(at path: String) throws(LabError) -> ImageLock {
+    let bytes = try Files.read(path, stoppingAfter: ImageLock.byteLimit)
+    let lock: ImageLock
+    do { lock = try ImageLock(bytes: bytes) } catch { throw .refused("\(path) \(error.reason.printable)") }
+    let files = lock.stackFiles.map { Files.parentFolder(of: Files.absolutePath(path)) + "/" + $0 }
+    guard !files.isEmpty, files.allSatisfy(Files.isRegularFile), let stack = try? StackImages(files: files) else {
+      CommandLineIO.writeError("swarmlab: the stack of \(path) cannot be read, so the lock may be stale.")
+      return lock
+    }
+    let differences = lock.differences(from: stack.uses.map(\.reference))
+    if let message = ImageLock.stalenessMessage(ofFile: path, differences: differences) {
+      CommandLineIO.writeError("swarmlab: \(message).")
+    }
+    return lock
   }
 
   private static func readImageBehaviorFiles(at path: String) throws -> [ImagePersonaFile] {

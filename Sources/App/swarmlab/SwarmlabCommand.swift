@@ -45,6 +45,7 @@ struct SwarmlabCommand: ParsableCommand {
       CommandGroup(
         name: "Copies",
         subcommands: [ForkLabCommand.self, DiffLabsCommand.self, SaveLabCommand.self, CaptureSwarmCommand.self]),
+      CommandGroup(name: "Images", subcommands: [ImagesCommand.self]),
       CommandGroup(name: "Dashboard", subcommands: [DashboardCommand.self, HistoryReportCommand.self]),
       CommandGroup(name: "Lab files", subcommands: [LabFilesCommand.self]),
       CommandGroup(name: "Teaching", subcommands: [ClassroomCommand.self]),

@@ -57,7 +57,7 @@ extension Engine {
       throw .pullDenied(repository: reference.familiarName)
     }
     do {
-      var image = Image(of: try config.library.value.persona(for: reference), as: reference)
+      var image = publicImage(of: try config.library.value.persona(for: reference), as: reference)
       if let digest = reference.digest { image.setDigestAndDeriveID(digest) }
       return image
     } catch {

@@ -60,9 +60,8 @@ extension Engine {
       wanted = requested
     }
     // Every task pulls, so the common case skips the catalogue, all of whose images have amd64.
-    if wanted == architecture.rawValue, architecture == .amd64, config.library.value.userPersonas.isEmpty {
-      return image
-    }
+    let hasOnlyCatalogue = config.library.value.userPersonas.isEmpty && config.library.value.imageFacts.isEmpty
+    if wanted == architecture.rawValue, architecture == .amd64, hasOnlyCatalogue { return image }
     var variant = image
     if let limited = limitedPlatforms(of: image, named: reference),
       !limited.architectures.contains(where: { $0.rawValue == wanted })
@@ -82,7 +81,8 @@ extension Engine {
   private func limitedPlatforms(of image: Image, named reference: ImageReference) -> ImagePlatforms? {
     // What a real registry has said takes precedence over the catalogue.
     guard config.captured?.value.entry(for: reference) == nil else { return nil }
-    return ImagePlatforms(of: reference, personaName: image.persona, in: config.library.value)
+    return readPlatforms(of: image, named: reference)
+      ?? ImagePlatforms(of: reference, personaName: image.persona, in: config.library.value)
   }
 
   private var nativePlatform: String { architecture == .arm64 ? "linux/arm64/v8" : "linux/amd64" }

@@ -186,8 +186,9 @@ extension Engine {
   mutating func addPreinstalledImages() {
     for reference in config.preinstalledImages {
       guard let persona = try? config.library.value.persona(for: reference) else { continue }
-      var image = Image(of: persona, as: reference)
-      if persona.architectures.count == 1 { image.architecture = persona.architectures[0].rawValue }
+      var image = publicImage(of: persona, as: reference)
+      let architectures = readPlatforms(of: image, named: reference)?.architectures ?? persona.architectures
+      if architectures.count == 1 { image.architecture = architectures[0].rawValue }
       storePulledImage(image, as: reference, at: .zero)
     }
   }

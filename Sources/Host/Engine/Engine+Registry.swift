@@ -154,6 +154,10 @@ extension Engine {
   {
     switch reply {
     case .found(let image): return image
+    // The user's own registry is outside the lab, whatever its address is.
+    case .unknownHost where config.library.value.isKnownToBeInRegistry(reference),
+      .refused where config.library.value.isKnownToBeInRegistry(reference) && config.real == nil:
+      return try resolvePublicImage(reference)
     case .unavailable(let why): throw .system(why)
     case .outsideLab, .stored, .tags: return try resolvePublicImage(reference)
     case .plainText: throw .registrySpeaksNoTLS(reference.domain)

@@ -291,6 +291,7 @@ extension Engine {
     if let image, image.isReal { return modelPersona(ofRealImage: image) }
     var persona = config.library.value.persona(named: image?.persona ?? "", tag: image?.personaTag)
     if let image, image.isLocallyCreated { _ = adaptPersonaToLocalImage(&persona, of: image, named: []) }
+    if let image { standInForHealthCheck(of: image, in: &persona) }
     return persona
   }
 

@@ -26,6 +26,8 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
   public var outsideServers: [String] = []
   /// What is known about the captured swarm from which the lab was restored.
   public var captured: CapturedEnvironment?
+  /// What was read from the user's real images. Of two entries for an image, the first counts.
+  public var imageFacts: [ImageFacts] = []
   /// Whether a container exits when a start check of its image fails. If false, the failure is only reported.
   public var enforcesStartChecks: Bool = true
 
@@ -51,6 +53,7 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
     var library = ImagePersonaLibrary(userPersonas: entries.map(\.persona), isStrict: isStrict)
     library.startups = startups
     library.standIns = standIns
+    library.imageFacts = imageFacts
     library.enforcesStartChecks = enforcesStartChecks
     engine.library = Shared(library)
     engine.preinstalledImages =

@@ -36,6 +36,9 @@ public struct ImagePersonaLibrary: Sendable {
   /// service name.
   public var standIns: SortedMap<String, StandInBehavior> = [:]
 
+  /// What was read from the user's real images. Of two entries for an image, the first counts.
+  public var imageFacts: [ImageFacts] = []
+
   /// Creates a library of the built-in personas and the given user-defined personas.
   public init(userPersonas own: [Persona] = [], isStrict: Bool = false) {
     self.userPersonas = own
@@ -47,7 +50,15 @@ public struct ImagePersonaLibrary: Sendable {
 
   /// Returns the persona of the image that a registry has under this reference.
   public func persona(for reference: ImageReference) throws(LookupError) -> Persona {
-    try untaggedPersona(for: reference).adjustedForImageTag(reference.tag)
+    do { return try untaggedPersona(for: reference).adjustedForImageTag(reference.tag) } catch {
+      if !isKnownToBeInRegistry(reference) { throw error }
+      return persona(named: reference.familiarName, tag: reference.tag)
+    }
+  }
+
+  /// Returns whether a real registry was seen to have the image.
+  public func isKnownToBeInRegistry(_ reference: ImageReference) -> Bool {
+    imageFacts.facts(for: reference)?.digest != nil
   }
 
   private func untaggedPersona(for reference: ImageReference) throws(LookupError) -> Persona {

@@ -44,7 +44,8 @@ struct PlanCommand: ParsableCommand {
       throw ValidationError("Give one of --from, --context and --name.")
     }
     if from == nil, context == nil, options.describesRebuild {
-      throw ValidationError("--startup, --personas and --jobs need --from or --context; a lab is copied as it is.")
+      throw ValidationError(
+        "--startup, --personas, --image-lock and --jobs need --from or --context; a lab is copied as it is.")
     }
   }
 

@@ -21,7 +21,7 @@ extension Engine {
     let library = config.library.value
     let persona =
       (try? library.persona(for: reference)) ?? library.persona(named: reference.familiarName, tag: reference.tag)
-    var image = Image(of: persona, as: reference)
+    var image = publicImage(of: persona, as: reference)
     if let digest = reference.digest ?? entry.digest { image.setDigestAndDeriveID(digest) }
     if let kind = entry.healthCheck["Test"][0].string, kind != "NONE" {
       func duration(_ key: String) -> Duration {

@@ -16,6 +16,7 @@ extension ExperimentPlan {
       "# How swarmlab understands this application. Correct what is wrong, save the file in this folder, and run",
       "# `swarmlab experiment FILE`. A key that you delete is inferred again.",
     ]
+    let notes = notes + [staleLockMessage].compactMap { $0 }
     lines += (notes + (deployment.inconclusiveReason.map { [$0] } ?? deployment.unmeasured)).map {
       Self.yamlComment("Note: " + $0)
     }
@@ -26,7 +27,8 @@ extension ExperimentPlan {
     if !usable.isEmpty { lines += ["probes:"] + usable.map(Self.yamlLine) }
     lines.append("application:")
     for (name, description) in application.services where name != suppliedProxy?.serviceName {
-      lines += ["  \(Self.yamlScalar(name)):"] + description.yamlLines.map { "    " + $0 }
+      let comments = (application.facts[name]?.imageNotes ?? []).map(Self.yamlComment)
+      lines += ["  \(Self.yamlScalar(name)):"] + (comments + description.yamlLines).map { "    " + $0 }
     }
     return lines.map { $0 + "\n" }.joined()
   }
@@ -41,6 +43,7 @@ extension ExperimentPlan {
     }
     if !lines.isEmpty { lines.insert("cluster:", at: 0) }
     if let path = spec.capturedFile { lines.insert("from: " + Self.yamlScalar(path), at: 0) }
+    if let path = spec.imageLock { lines.append("image-lock: " + Self.yamlScalar(path)) }
     if !spec.stacks.isEmpty { lines.append("stacks:") }
     lines += spec.stacks.map { "  \(Self.yamlScalar($0.name)): \(Self.yamlFlowList($0.files))" }
     if !application.ignored.isEmpty { lines.append("ignore: " + Self.yamlFlowList(application.ignored)) }
@@ -91,14 +94,17 @@ extension ServiceDescription {
   fileprivate var yamlLines: [String] {
     var lines: [String] = []
     func appendYAMLLine(key: YAMLKey, value: String) {
-      lines.append("\(key.rawValue): \(value)" + (evidence[key].map { "  " + ExperimentPlan.yamlComment($0) } ?? ""))
+      let source = evidence[key] ?? .unknown
+      lines.append("\(key.rawValue): \(value)  " + ExperimentPlan.yamlComment(source.description))
     }
     appendYAMLLine(key: .role, value: role.rawValue)
     for key in [YAMLKey.needs, .calls] {
       let listed = dependencies.filter { $0.isNeeded == (key == .needs) }
       if listed.isEmpty, key == .calls { continue }
       lines.append(key.rawValue + (listed.isEmpty ? ": []" : ":"))
-      lines += listed.map { "  - \(ExperimentPlan.yamlScalar($0.service))  \(ExperimentPlan.yamlComment($0.evidence))" }
+      lines += listed.map {
+        "  - \(ExperimentPlan.yamlScalar($0.service))  \(ExperimentPlan.yamlComment($0.source.description))"
+      }
     }
     appendYAMLLine(key: .state, value: state.rawValue)
     if state != .stateless {

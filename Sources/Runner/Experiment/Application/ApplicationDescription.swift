@@ -92,7 +92,8 @@ struct ApplicationDescription: Sendable {
     guard found.routes.isEmpty, !found.isConfigured, image.prefix(while: { $0 != ":" }) == "nginx" else {
       return routes[proxy.service.name] = found
     }
-    services[existing: proxy.service.name].evidence[.role] = "nginx without a configuration serves files"
+    services[existing: proxy.service.name].evidence[.role] = FactSource(
+      .guessed, "nginx without a configuration serves files")
     services[existing: proxy.service.name].role = .app
     if self[proxy.service.name].isSingleWriter { services[existing: proxy.service.name].writers = .unknown }
   }
@@ -103,8 +104,8 @@ struct ApplicationDescription: Sendable {
       if description.isSingleWriter { return }
       // The catalogue's data folder may be unmounted, and then each task has its own.
       let isCatalogued = facts.isKnownToRunTwice && (facts.known.state != .data || description.state == .data)
-      var evidence = isCatalogued ? facts.reason : nil
-      if taskCount > 1, evidence == nil { evidence = "it already runs several times" }
+      var evidence = isCatalogued ? facts.catalogSource : nil
+      if taskCount > 1, evidence == nil { evidence = FactSource(.stated, "it already runs several times") }
       description.writers = evidence == nil ? .unknown : .many
       description.evidence[.writers] = evidence
     }
@@ -132,8 +133,9 @@ struct ApplicationDescription: Sendable {
     services.update(store.service.name) { description in
       description.members = members.map(\.service.name)
       description.quorum = rule == .majority ? count / 2 + 1 : 1
-      description.evidence[.members] = reason
-      description.evidence[.quorum] = rule == .majority ? "a majority of \(count)" : "any of \(count), by failover"
+      description.evidence[.members] = FactSource(.guessed, reason)
+      description.evidence[.quorum] = FactSource(
+        .catalogued, rule == .majority ? "a majority of \(count)" : "any of \(count), by failover")
     }
   }
 
@@ -184,7 +186,7 @@ struct ApplicationDescription: Sendable {
       for var dependency in inferred[existing: name].dependencies {
         if dependency.isNeeded, requiredServices(of: dependency.service).contains(name) {
           dependency.isNeeded = false
-          dependency.evidence += ", and each needs the other"
+          dependency.source.detail += ", and each needs the other"
         }
         if ignored.contains(dependency.service) { dependency.isNeeded = false }
         services[existing: name].dependencies.append(dependency)
@@ -201,7 +203,7 @@ struct ApplicationDescription: Sendable {
     let required = Set(primary.flatMap(requiredServices))
     for name in services.keys where !required.contains(name) {
       services[existing: name].isCritical = false
-      services[existing: name].evidence[.critical] = "no request of a user waits for it"
+      services[existing: name].evidence[.critical] = FactSource(.guessed, "no request of a user waits for it")
     }
   }
 }

@@ -1,6 +1,7 @@
 import EngineTypes
 import SimBase
 import SwarmModel
+import Workloads
 
 /// A stack's service, together with what is known about its image from its Dockerfile and from the catalogue of common
 /// images.
@@ -13,6 +14,10 @@ struct CatalogedService: Sendable {
   let reason: String?
   /// Whether the catalogue knows that the service's own image can run twice. A name or a base image does not show that.
   private(set) var isKnownToRunTwice: Bool = false
+  /// Whether only the service's name suggests the catalogue's entry.
+  private var isMatchedByName: Bool = false
+  /// What was read from the service's image or its Dockerfile.
+  var imageFacts: ImageFacts?
 
   /// Patterns for the container folders that never hold application state, even if they are on a writable mount.
   private static let statelessFolders: [String] = [
@@ -37,6 +42,7 @@ struct CatalogedService: Sendable {
     if let entry = catalog.entry(matchingNameOf: service, overriding: ownEntry ?? baseEntry) {
       known = entry
       reason = "its name"
+      isMatchedByName = true
     } else if let ownEntry {
       known = ownEntry
       reason = "its image"
@@ -50,6 +56,9 @@ struct CatalogedService: Sendable {
     }
   }
 
+  /// The source of what the catalogue's entry says.
+  var catalogSource: FactSource? { reason.map { FactSource(isMatchedByName ? .guessed : .catalogued, $0) } }
+
   var isTraefik: Bool { known.images.contains("traefik") }
 
   /// Whether the service works only on a manager, because it reads the swarm through the Docker socket.
@@ -62,18 +71,19 @@ struct CatalogedService: Sendable {
     var description = ServiceDescription(role: known.role)
     // The real program starts before its health check gives up, so an estimate must not be longer.
     description.startup = known.startup.map { min($0, service.healthCheckTolerance.map { $0 / 2 } ?? $0) }
-    description.evidence[.role] = reason
-    description.evidence[.startup] = known.startup.map { _ in "an estimate for its image" }
+    description.evidence[.role] = catalogSource
+    description.evidence[.startup] = known.startup.map { _ in FactSource(.guessed, "an estimate for its image") }
     inferStatefulness(into: &description)
     let hasOneTask = service.replicas == 1 && service.spec.mode != .global
     let writtenMount = service.mounts.first { !$0.readOnly && $0.kind != .tmpfs && !Self.isStateless($0) }
     if let isSingleWriter = known.isSingleWriter ?? (known.state == .data ? true : nil) {
       description.writers = isSingleWriter ? .one : .unknown
-      description.evidence[.writers] = reason
+      description.evidence[.writers] = catalogSource
     } else if hasOneTask, let mount = stateMounts.first ?? (known.role == .proxy ? writtenMount : nil) {
       description.writers = .one
-      description.evidence[.writers] = "it has one replica, and can write to \(mount.target)"
+      description.evidence[.writers] = FactSource(.guessed, "it has one replica, and can write to \(mount.target)")
     }
+    applyImageFacts(to: &description)
     return description
   }
 
@@ -82,25 +92,27 @@ struct CatalogedService: Sendable {
     // A program that is no store is taken to be stateless unless the stack gives it somewhere to write.
     if mounts.isEmpty, known.state == .stateless || known.state == .data && !known.role.isStore { return }
     description.state = known.state
-    description.evidence[.state] = reason
+    description.evidence[.state] = catalogSource
     if known.state == .stateless, let mount = mounts.first {
       description.state = known.role == .app ? .data : .cache
-      description.evidence[.state] = "it can write to \(mount.target)"
+      description.evidence[.state] = FactSource(.guessed, "it can write to \(mount.target)")
     } else if let setting = service.firstSetting(matching: known.durableSettings) {
       description.state = .data
-      description.evidence[.state] = "it is started with \(setting.filter { $0 != "*" })"
+      description.evidence[.state] = FactSource(.guessed, "it is started with \(setting.filter { $0 != "*" })")
     } else if known.role == .cache, !mounts.isEmpty, !service.shortName.lowercased().includes("cache") {
       description.state = .data
-      description.evidence[.state] = "it is given a place to save its content"
+      description.evidence[.state] = FactSource(.guessed, "it is given a place to save its content")
     }
     description.paths = mounts.isEmpty ? Array(known.paths.prefix(1)) : mounts.map(\.target)
+    description.evidence[.paths] = mounts.isEmpty ? catalogSource : FactSource(.stated, "its mounts")
     for storage in ServiceDescription.StateStorageScope.allCases {
       guard let mount = mounts.first(where: { Self.storage(of: $0) == storage }) else { continue }
       description.storage = storage
-      description.evidence[.storage] = Self.mountDescription(mount)
+      description.evidence[.storage] = FactSource(
+        storage == .shared && mount.type == "bind" ? .guessed : .stated, Self.mountDescription(mount))
       return
     }
-    description.evidence[.storage] = "nothing is mounted there"
+    description.evidence[.storage] = FactSource(.stated, "nothing is mounted there")
   }
 
   /// The mounts that hold the service's state. These are the writable mounts on the data folders that the image
@@ -108,7 +120,9 @@ struct CatalogedService: Sendable {
   private var stateMounts: [Mount] {
     let writable = service.mounts.filter { !$0.readOnly }
     let listed = writable.filter { mount in
-      known.paths.contains { $0.isWithin(folder: mount.target) || mount.target.isWithin(folder: $0) }
+      (known.paths + declaredDataFolders).contains {
+        $0.isWithin(folder: mount.target) || mount.target.isWithin(folder: $0)
+      }
         && !Self.isFile(mount)
     }
     if !listed.isEmpty { return listed.filter { known.role.isStore || $0.isVolume || !isUserCode($0) } }
@@ -128,9 +142,9 @@ struct CatalogedService: Sendable {
     return names.contains { name in dataWords.contains { String(name).includes($0) } }
   }
 
-  private static func isStateless(_ mount: Mount) -> Bool {
-    statelessFolders.contains { mount.target.matches(wildcard: $0) }
-  }
+  private static func isStateless(_ mount: Mount) -> Bool { isStateless(folder: mount.target) }
+
+  static func isStateless(folder: String) -> Bool { statelessFolders.contains { folder.matches(wildcard: $0) } }
 
   private static func isFile(_ mount: Mount) -> Bool {
     mount.kind == .bind && mount.target.firstMatch(of: /\w\.(conf|cnf|cfg|ini|ya?ml|toml|json|xml|sh|php|sql)$/) != nil

@@ -2,6 +2,7 @@ import DockerCLI
 import Builder
 import EngineTypes
 import SimBase
+import Workloads
 
 /// What a service's Dockerfile says about its image: the base image, and the user's files that it copies in.
 struct DockerfileImageSummary: Sendable {
@@ -19,6 +20,9 @@ struct DockerfileImageSummary: Sendable {
   let dockerfile: String
   let baseImage: String
   let copies: [Copy]
+  private let parsed: Dockerfile
+  /// The service's `build` key; null if the Dockerfile was only found by its name.
+  private let build: JSON
 
   private static let sizeLimit: Int = 256 << 10
 
@@ -35,9 +39,16 @@ struct DockerfileImageSummary: Sendable {
       dockerfile = path.isWithin(folder: service.folder) ? String(path.dropFirst(service.folder.count + 1)) : path
       baseImage = stage.baseImage
       copies = stage.copies
+      parsed = file
+      build = service.definition["build"]
       return
     }
     return nil
+  }
+
+  /// Returns what the Dockerfile gives the image; nil unless `build` names it.
+  func makeFacts(named reference: ImageReference, baseConfig: (ImageReference) -> ImageConfig?) -> ImageFacts? {
+    build.isNull ? nil : ImageFacts(reference, dockerfile: parsed, build: build, baseConfig: baseConfig)
   }
 
   private static func candidatePaths(of service: StackService) -> [(context: String, dockerfile: String)] {

@@ -68,14 +68,15 @@ struct ServiceDependencyAnalyzer {
   /// Records that one service calls another, unless the call is already recorded. Stronger evidence is recorded first,
   /// so it takes precedence.
   private mutating func addCall(
-    from caller: CatalogedService, to callee: CatalogedService, mayBeNeeded: Bool, evidence: String
+    from caller: CatalogedService, to callee: CatalogedService, mayBeNeeded: Bool, evidence: String,
+    kind: FactSource.Kind = .guessed
   ) {
     let own = descriptions[existing: caller.service.name]
     let name = callee.service.name
     if own.members.contains(name) || own.dependencies.contains(where: { $0.service == name }) { return }
     let isNeeded = mayBeNeeded && isNeeded(callee, by: caller)
     descriptions[existing: caller.service.name].dependencies.append(
-      Dependency(service: name, isNeeded: isNeeded, evidence: evidence))
+      Dependency(service: name, isNeeded: isNeeded, source: FactSource(kind, evidence)))
   }
 
   private func isNeeded(_ callee: CatalogedService, by caller: CatalogedService) -> Bool {
@@ -102,7 +103,7 @@ struct ServiceDependencyAnalyzer {
     for route in rootRoutes + all {
       guard let backend = facts.first(where: { $0.service.name == route.backend }) else { continue }
       let isDefault = hasOneDefault && route.backend == rootRoutes[0].backend
-      addCall(from: proxy, to: backend, mayBeNeeded: isDefault, evidence: route.evidence)
+      addCall(from: proxy, to: backend, mayBeNeeded: isDefault, evidence: route.evidence, kind: .stated)
     }
   }
 
@@ -132,7 +133,8 @@ struct ServiceDependencyAnalyzer {
     }
     for host in caller.known.defaultHosts {
       guard let callee = resolveHostName(host, from: caller) else { continue }
-      addCall(from: caller, to: callee, mayBeNeeded: true, evidence: "its image calls \(host) by default")
+      addCall(
+        from: caller, to: callee, mayBeNeeded: true, evidence: "its image calls \(host) by default", kind: .catalogued)
     }
     for host in caller.service.arguments.flatMap({ Self.hostNames(in: $0, acceptsBareNames: false) }) {
       guard let callee = resolveHostName(host, from: caller) else { continue }

@@ -51,7 +51,9 @@ struct ServiceDescription: Sendable {
     let service: String
     /// Whether every request fails while that service is unavailable.
     var isNeeded: Bool
-    var evidence: String
+    var source: FactSource
+
+    var evidence: String { source.kind == .observed ? "measured: " + source.detail : source.detail }
   }
 
   var role: ApplicationRole = .app
@@ -69,8 +71,8 @@ struct ServiceDescription: Sendable {
   var startup: Duration?
   /// Whether users depend on the service, so that thresholds apply to it.
   var isCritical: Bool = true
-  /// For each property that does not have its default value, the reason why it was set.
-  var evidence: SortedMap<YAMLKey, String> = [:]
+  /// For each property that does not have its default value, where it comes from.
+  var evidence: SortedMap<YAMLKey, FactSource> = [:]
 
   var isSingleWriter: Bool { writers == .one }
 

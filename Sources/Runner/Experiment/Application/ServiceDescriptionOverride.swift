@@ -7,12 +7,14 @@ struct ServiceDescriptionOverride: Sendable {
   let service: String
   /// The file and line at which the user wrote this correction.
   let origin: String
+  private var source: FactSource
   private var keys: [ServiceDescription.YAMLKey] = []
   private var given: ServiceDescription = ServiceDescription()
 
   init(ofService service: String, _ field: YAMLField) throws(YAMLFileError) {
     self.service = service
     origin = field.origin
+    source = FactSource(.stated, field.origin)
     for (name, value) in field.isNull ? [] : try field.pairs() {
       guard let key = ServiceDescription.YAMLKey(rawValue: name) else {
         throw value.unknownKeyError(validKeys: ServiceDescription.YAMLKey.allCases.map(\.rawValue))
@@ -26,6 +28,7 @@ struct ServiceDescriptionOverride: Sendable {
   init(measuredFor service: String, dependencies: [ServiceDescription.Dependency], startup: Duration?) {
     self.service = service
     origin = "measured"
+    source = FactSource(.observed, "measured on real containers")
     keys = startup == nil ? [.needs, .calls] : [.needs, .calls, .startup]
     given.dependencies = dependencies
     given.startup = startup
@@ -37,7 +40,7 @@ struct ServiceDescriptionOverride: Sendable {
     case .role: given.role = try value.enumValue()
     case .needs, .calls:
       given.dependencies += try value.stringValues().map {
-        .init(service: $0, isNeeded: key == .needs, evidence: origin)
+        .init(service: $0, isNeeded: key == .needs, source: source)
       }
     case .state: given.state = try value.enumValue()
     case .paths: given.paths = try value.stringValues()
@@ -58,7 +61,7 @@ struct ServiceDescriptionOverride: Sendable {
     resolvingNamesWith fullName: (String) throws(ExperimentError) -> String
   ) throws(ExperimentError) {
     for key in keys where wanted.contains(key) {
-      description.evidence[key] = origin
+      description.evidence[key] = source
       switch key {
       case .role: description.role = given.role
       case .needs, .calls:
@@ -67,7 +70,7 @@ struct ServiceDescriptionOverride: Sendable {
           let name = try fullName(dependency.service)
           description.dependencies.removeAll { $0.service == name }
           description.dependencies.append(
-            .init(service: name, isNeeded: dependency.isNeeded, evidence: dependency.evidence))
+            .init(service: name, isNeeded: dependency.isNeeded, source: dependency.source))
         }
       case .state: description.state = given.state
       case .paths: description.paths = given.paths

@@ -91,6 +91,8 @@ struct StackService: Sendable {
   var labels: [(key: String, value: String)] { spec.annotations.labels.map { ($0.key, $0.value) } }
   var containerLabels: [(key: String, value: String)] { container.labels.map { ($0.key, $0.value) } }
 
+  var disablesHealthCheck: Bool { container.healthcheck?.test.first == "NONE" }
+
   /// How long a new task may fail its health check before it is replaced; nil if the spec defines no check.
   var healthCheckTolerance: Duration? {
     guard let check = container.healthcheck, check.test.first != "NONE" else { return nil }

@@ -31,7 +31,7 @@ package struct DryRunCommandLine: Sendable {
   static let ownFlags: Set<String> = ["--json", "--help", "-h", "--version"]
   static let ownOptions: Set<String> = [
     "--from", "--context", "--name", "--seeds", "--seed", "--jobs", "--format", "--junit", "--csv", "--html", "--for",
-    "--rate", "--timeout", "--max-outage", "--max-lost", "--startup", "--personas", "--ignore",
+    "--rate", "--timeout", "--max-outage", "--max-lost", "--startup", "--personas", "--ignore", "--image-lock",
   ]
   /// The docker commands whose whole effect is on the swarm's objects.
   private static let plannableCommands: SortedMap<String, [String]> = [

@@ -16,6 +16,8 @@ package struct DryRunOptions: ParsableArguments {
   var startup: [String] = []
   @Option(help: ArgumentHelp("A YAML file, or a folder of them, that describes your own images.", valueName: "path"))
   var personas: String?
+  @Option(help: ArgumentHelp("The file in which `images lock` wrote what your images declare.", valueName: "file"))
+  var imageLock: String?
   @Option(
     name: .customLong("for"),
     help: ArgumentHelp(
@@ -33,7 +35,7 @@ package struct DryRunOptions: ParsableArguments {
   package init() {}
 
   /// Whether an option is set that applies only to a swarm that is rebuilt from a capture.
-  package var describesRebuild: Bool { personas != nil || !startup.isEmpty || jobs != nil }
+  package var describesRebuild: Bool { personas != nil || imageLock != nil || !startup.isEmpty || jobs != nil }
 
   /// Returns the settings of the experiment, still without its swarm and scenario.
   func makeSpec() throws -> ExperimentSpec {
@@ -45,6 +47,7 @@ package struct DryRunOptions: ParsableArguments {
     options.ignore = ignore
     options.startup = startup
     options.personas = personas
+    options.imageLock = imageLock
     options.window = window
     options.rate = rate
     options.timeout = timeout

@@ -46,6 +46,8 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
   var startup: [String] = []
   @Option(help: ArgumentHelp("A YAML file, or a folder of them, that describes your own images.", valueName: "path"))
   var personas: String?
+  @Option(help: ArgumentHelp("The file in which `images lock` wrote what your images declare.", valueName: "file"))
+  var imageLock: String?
   @Option(help: ArgumentHelp("Leave a service out of the measurements. Can be repeated.", valueName: "service"))
   var ignore: [String] = []
   @Option(
@@ -89,7 +91,7 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
     }
     let texts = [
       ("--from", from), ("--stack", stack), ("--personas", personas), ("--for", window), ("--timeout", timeout),
-      ("--max-outage", maxOutage), ("--max-lost", maxLost),
+      ("--max-outage", maxOutage), ("--max-lost", maxLost), ("--image-lock", imageLock),
     ]
     let lists = [
       ("-c", composeFiles), ("--env", env), ("--label", label), ("--startup", startup), ("--fault", fault),
@@ -177,6 +179,7 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
     spec.stackName = stack ?? spec.stackName
     spec.ignoredServices += ignore
     spec.personas = personas ?? spec.personas
+    spec.imageLock = imageLock ?? spec.imageLock
     for text in env {
       guard let match = text.wholeMatch(of: /(?s)([^=]+)=(.*)/) else {
         throw .badInput("--env \(text): write NAME=VALUE.")

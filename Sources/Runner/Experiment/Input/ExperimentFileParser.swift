@@ -10,7 +10,7 @@ package struct ExperimentFileParser {
 
   private static let keys: [String] = [
     "from", "engine-version", "cluster", "stacks", "env", "personas", "startup", "seeds", "for", "rate", "timeout",
-    "probes", "thresholds",
+    "image-lock", "probes", "thresholds",
     "application", "ignore", "update-to", "scenarios", "variants",
   ]
 
@@ -59,6 +59,7 @@ package struct ExperimentFileParser {
         // Update steps take the first stack's name while the file is read, so it must not change afterwards.
         spec.stackName = spec.stacks.first?.name
       case "env": for (name, text) in try value.keyValueStrings() { spec.variables[name] = text }
+      case "image-lock": spec.imageLock = resolvePath(try value.stringValue())
       case "personas": spec.personas = resolvePath(try value.stringValue())
       case "startup" where value.isText: spec.startups[""] = try Self.parseDuration(value)
       case "startup": for (image, time) in try value.pairs() { spec.startups[image] = try Self.parseDuration(time) }

@@ -56,6 +56,8 @@ package struct ExperimentSpec: Sendable {
   /// Variables for the stack files. They take precedence over the environment.
   package var variables: SortedMap<String, String> = [:]
   package var personas: String?
+  /// The file that `swarmlab images lock` wrote.
+  var imageLock: String?
   /// How long containers take to start, by image name. The empty key gives the default for images that the simulator
   /// does not model individually.
   package var startups: SortedMap<String, Duration> = [:]

@@ -31,6 +31,8 @@ package struct ExperimentPlan: Sendable {
   /// A report line for each published port or proxy route that is not probed. If there are any, an experiment that has
   /// thresholds cannot pass.
   let unmeasured: [String]
+  /// Says that the image lock does not fit the images in use; nil if it does, or there is none.
+  let staleLockMessage: String?
   /// The Compose file version of each stack.
   private let versions: SortedMap<String, String>
   private let files: RecordedExperimentInput
@@ -61,7 +63,12 @@ package struct ExperimentPlan: Sendable {
     let own =
       written + (restore?.stackServices ?? []).filter { service in !written.contains { $0.name == service.name } }
     let noFiles = ExperimentInputReader(RecordedExperimentInput())
-    var facts = own.filter(\.keepsRunning).map { CatalogedService($0, reading: $0.isCaptured ? noFiles : input) }
+    let readImages = try ReadImages(spec, reading: input)
+    var facts = own.filter(\.keepsRunning).map {
+      var cataloged = CatalogedService($0, reading: $0.isCaptured ? noFiles : input)
+      cataloged.imageFacts = readImages.facts(ofImage: $0.image, builtBy: cataloged.builtImage)
+      return cataloged
+    }
     suppliedProxy =
       isReal || restore != nil || facts.contains(where: \.isTraefik)
       ? nil : GeneratedTraefikStack(for: own.filter(\.keepsRunning))
@@ -89,7 +96,7 @@ package struct ExperimentPlan: Sendable {
       for: deployed + later, input, reachesNodes: !isReal, captured: spec.captured,
       capturedServices: (restore?.stackServices ?? []) + plannedServices)
     images = try StandInImagePlan(
-      spec, images: isReal ? [] : all.map(\.image), application: application,
+      spec, images: isReal ? [] : all.map(\.image), facts: readImages.facts(including: facts), application: application,
       standIns: Self.standInBehaviors(for: application, probes: probes), outsideServers: supplies.servers, input)
     catalog = images.catalog
     catalog.captured = restore?.environment(
@@ -97,15 +104,18 @@ package struct ExperimentPlan: Sendable {
     let pluginNotes =
       isReal || restore != nil ? [] : deployed.flatMap { Self.replacePluginVolumesWithLocal(of: $0, in: host) }
     files = input.recorded
+    staleLockMessage = readImages.stalenessMessage(forImages: all.map(\.image) + planned.map(\.image))
     substitutes = host.substitutes
     generatedFiles = host.generatedFiles
 
     let unset = Set((deployed + later).flatMap(\.unsetVariables)).sorted()
     assumptions = stackNotes + applicationAssumptions + cluster.assumptions + supplies.assumptions + pluginNotes
     assumptions += host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" } + images.assumptions
+    assumptions += facts.compactMap(\.healthCheckAssumption)
     assumptions += unset.map { "the variable \($0) is not set, so it has its default or is empty" }
     gaps = own.filter { !$0.keepsRunning }.map { "\($0.name) is a job or has no replicas, and is not watched" }
     gaps += application.ignored.map { "\($0) is ignored" } + entryPoints.gaps
+    if let staleLockMessage { gaps.insert(staleLockMessage, at: 0) }
     gaps += facts.compactMap { fact in fact.known.note.map { "\(fact.service.name): \($0.dropLast())" } }
     try chooseScenarios()
   }

@@ -29,7 +29,7 @@ package struct StandInImagePlan: Sendable {
   private(set) var assumptions: [String] = []
 
   init(
-    _ spec: ExperimentSpec, images: [String], application: ApplicationDescription,
+    _ spec: ExperimentSpec, images: [String], facts: [ImageFacts], application: ApplicationDescription,
     standIns behaviors: SortedMap<String, StandInBehavior>, outsideServers: [String], _ input: ExperimentInputReader
   ) throws(ExperimentError) {
     var files: [ImagePersonaFile] = []
@@ -54,6 +54,7 @@ package struct StandInImagePlan: Sendable {
     }
     catalog.outsideServers = outsideServers
     catalog.standIns = behaviors
+    catalog.imageFacts = facts
     catalog.enforcesStartChecks = false
     let library = catalog.engine.library.value
     var unused = Set(spec.startups.keys).subtracting([""])

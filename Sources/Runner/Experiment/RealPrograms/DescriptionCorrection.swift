@@ -58,18 +58,19 @@ struct DescriptionCorrection {
     if described?.isNeeded == true, down.isEmpty, answers.contains(where: \.servesPages) {
       let evidence = "\(answers.filter(\.servesPages).map(\.probe.name).englishList) answered without it"
       report(.falseNeed, of: caller, "\(caller) does not need \(target) for the requests that were sent: \(evidence).")
-      return .init(service: target, isNeeded: false, evidence: "measured: " + evidence)
+      return .init(service: target, isNeeded: false, source: FactSource(.observed, evidence))
     }
     guard let ports = measured.portsText(from: caller, to: target) else { return described }
     // A service that calls back to one in front of it gets no requests without that one, whether or not it needs it.
     let isInFront = answers.filter(\.isDown).allSatisfy { [$0.probe.service, $0.probe.routedTo].contains(target) }
     if down.isEmpty || isInFront {
       if described == nil { report(.missingCall, of: caller, "\(caller) calls \(target) on \(ports).") }
-      return described ?? .init(service: target, isNeeded: false, evidence: "measured: it connects to \(ports)")
+      return described
+        ?? .init(service: target, isNeeded: false, source: FactSource(.observed, "it connects to \(ports)"))
     }
     let evidence = "it connects to \(ports), and \(down.englishList) failed without it"
     if described?.isNeeded != true { report(.missingNeed, of: caller, "\(caller) needs \(target): \(evidence).") }
-    return .init(service: target, isNeeded: true, evidence: "measured: " + evidence)
+    return .init(service: target, isNeeded: true, source: FactSource(.observed, evidence))
   }
 
   /// The routes of a proxy and the members of a store are not described by `needs`, and a need takes a shared network.

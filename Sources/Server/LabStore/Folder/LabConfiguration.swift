@@ -5,6 +5,7 @@ import OSSupport
 import Personas
 import SimBase
 import SimServers
+import Workloads
 
 /// A lab's configuration. It is fixed when the lab is created, and stored in the lab's folder as `lab.json`.
 public struct LabConfiguration: Sendable, Equatable {
@@ -116,6 +117,7 @@ extension LabConfiguration {
       if let real { $0.field("real") { real.write(to: &$0) } }
       if catalog.enforcesStartChecks { $0.field("startChecks", true) }
       if let captured = catalog.captured { $0.field("captured") { $0.writeValue(captured.json) } }
+      if !catalog.imageFacts.isEmpty { $0.field("imageFacts", JSON.array(catalog.imageFacts.map(\.lockEntry))) }
       if catalog.isStrict { $0.field("strictImages", true) }
       if !catalog.preloaded.isEmpty { $0.field("preloadedImages", catalog.preloaded) }
       if !catalog.outsideServers.isEmpty { $0.field("outsideServers", catalog.outsideServers) }
@@ -198,6 +200,10 @@ extension LabConfiguration {
     }
     catalog.enforcesStartChecks = document["startChecks"].bool ?? false
     catalog.captured = CapturedEnvironment(json: document["captured"])
+    for entry in document["imageFacts"].array ?? [] {
+      guard let facts = try? ImageFacts(lockEntry: entry) else { return nil }
+      catalog.imageFacts.append(facts)
+    }
     catalog.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
     catalog.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
     for startup in document["startups"].array ?? [] {

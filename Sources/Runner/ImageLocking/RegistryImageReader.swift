@@ -1,0 +1,79 @@
+import EngineTransport
+import EngineTypes
+import OSSupport
+import RegistryClient
+import SimBase
+import Workloads
+
+#if canImport(Darwin)
+  import Darwin
+#else
+  import Glibc
+#endif
+
+/// Reads images from their registries, with the user's logins and certificates.
+package final class RegistryImageReader {
+  private let insecureRegistries: [String]
+  private let timeout: Duration
+  private let showProgress: (String) -> Void
+  private var curl: LibCurl?
+  private var sessions: [String: RegistrySession] = [:]
+  /// The registries that cannot be used. They are not asked again for each of their images.
+  private var failures: [String: RegistryError] = [:]
+  /// A private folder for the bundles of CAs.
+  private let folder: String
+
+  package init(insecureRegistries: [String], timeout: Duration, showProgress: @escaping (String) -> Void)
+    throws(LabError)
+  {
+    self.insecureRegistries = insecureRegistries
+    self.timeout = timeout
+    self.showProgress = showProgress
+    folder = "\(Self.variable("TMPDIR") ?? "/tmp")/swarmlab-\(UInt64.random(in: 0...UInt64.max))"
+    try Files.makeFolder(folder)
+  }
+
+  deinit { try? Files.remove(folder) }
+
+  package func read(_ reference: ImageReference) throws(LabError) -> ImageFacts {
+    do throws(RegistryError) {
+      if let failure = failures[reference.domain] { throw failure }
+      let image = try RegistryImage(reference, from: session(for: reference))
+      return ImageFacts(
+        reference, origin: .registry, digest: image.digest, platforms: image.platforms,
+        config: ImageConfig(inspected: image.config))
+    } catch {
+      if case .unreachable = error { failures[reference.domain] = error }
+      throw .refused(error.reason)
+    }
+  }
+
+  private func session(for reference: ImageReference) throws(RegistryError) -> RegistrySession {
+    let domain = reference.domain
+    if let session = sessions[domain] { return session }
+    let curl: LibCurl = if let curl { curl } else { try LibCurl() }
+    self.curl = curl
+    var tls = try RegistryTLSSettings(host: domain, bundlePath: "\(folder)/\(domain).pem", environment: Self.variable)
+    tls.verifiesServer = !insecureRegistries.contains(domain)
+    let host = RegistrySession.Host(
+      send: curl.send, login: { Self.login(for: reference) },
+      wait: { [showProgress] delay in
+        showProgress("\(domain) is busy; waiting \(delay)")
+        sleep(UInt32(clamping: delay.seconds))
+      }, now: { .nanoseconds(SystemTimeSource.system.monotonic()) })
+    let session = RegistrySession(domain: domain, tls: tls, timeout: timeout, host: host)
+    sessions[domain] = session
+    return session
+  }
+
+  /// Returns the login that docker would send to an engine for this image.
+  private static func login(for reference: ImageReference) -> JSON {
+    guard let header = DockerClientSettings().loginHeaders(forImage: reference.familiar).first else { return .null }
+    let bytes = Base64.decode(header.value.replacing("-", with: "+").replacing("_", with: "/"))
+    return (try? JSON.parse(bytes ?? [])) ?? .null
+  }
+
+  private static func variable(_ name: String) -> String? {
+    CurrentProcess.environmentVariable(named: name).flatMap { $0.isEmpty ? nil : $0 }
+  }
+}

@@ -1,0 +1,45 @@
+import SimBase
+import Testing
+
+@testable import Experiment
+
+@Suite struct ImageFactsTests {
+  private static let stack: String = "services:\n  app: {image: example/app:1, ports: ['80:3000']}"
+  private static let lock: String = """
+    {"kind": "swarmlab-image-lock", "format": 1, "images": [{"image": "example/app:1", "from": "registry",
+     "volumes": ["/data", "/var/log"], "healthCheck": {"test": ["CMD-SHELL", "[hidden] || exit 1"]}}]}
+    """
+
+  private func experiment(_ stack: String) throws -> TestExperiment {
+    try TestExperiment(
+      stack, ["--image-lock", "lock.json", "--fault", "kill-task s_app.1"], files: ["lock.json": Self.lock])
+  }
+
+  @Test("a locked VOLUME without a mount loses its data with the task") func lockedVolumeActs() throws {
+    let locked = try experiment(Self.stack)
+    #expect(locked.plan.application["s_app"].paths == ["/data"])
+    #expect(locked.plan.application["s_app"].evidence[.state]?.kind == .image)
+    #expect(try locked.run().causes.contains { $0.finding.evidence.includes("without its data") })
+  }
+
+  @Test("a lock that lacks the stack's tag is reported as stale") func reportsStaleLock() throws {
+    #expect(try experiment(Self.stack).plan.staleLockMessage == nil)
+    let moved = try experiment(Self.stack.replacing("app:1", with: "app:2"))
+    #expect(moved.plan.gaps.first?.includes("it lacks example/app:2, and has example/app:1") == true)
+  }
+
+  @Test("the HEALTHCHECK of the Dockerfile's target stage delays a new task") func dockerfileHealthCheckActs() throws {
+    let dockerfile = """
+      FROM node:22-alpine AS base
+      HEALTHCHECK --interval=60s CMD node check.js
+      FROM base AS app
+      FROM base
+      HEALTHCHECK NONE
+      """
+    let built = try TestExperiment(
+      "services:\n  app: {image: example/app:1, build: {context: app, target: app}, ports: ['80:3000']}",
+      ["--fault", "kill-task s_app.1"], files: ["app/Dockerfile": dockerfile])
+    let outage = try #require(try built.run().outage(of: "s_app:80"))
+    #expect((60...80).contains(outage))
+  }
+}
