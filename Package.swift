@@ -135,11 +135,14 @@ let package = Package(
     module("Runner", "ImageLocking", ["Capture", "RegistryClient", "Workloads"]),
     module("Runner", "LabFiles", ["Compose", "ClusterControl", "DockerMachineCLI"]),
     module(
-      "Runner", "Experiment", ["Capture", "EmbeddedFiles", "LabFiles", "Personas", "Timeline"],
-      exclude: ["Application/images.yml"]
-    ),
+      "Runner", "Applications", ["Builder", "Capture", "EmbeddedFiles", "Personas", "SwarmModel"],
+      exclude: ["images.yml"]),
+    module("Runner", "ExperimentPlanning", ["Applications", "LabFiles", "Timeline"]),
+    module("Runner", "Scenarios", ["ExperimentPlanning"]),
+    module("Runner", "ExperimentReports", ["Scenarios"]),
+    module("Runner", "Experiment", ["ExperimentReports"]),
     module(
-      "Runner", "RealSwarmBackend", ["Experiment", "Simulation"]),
+      "Runner", "RealSwarmBackend", ["Scenarios", "Simulation"]),
     module("Runner", "InProcessBackend", ["Chaos", "Experiment", "Explain", "GuestCLI"]),
     module("Runner", "LiveBackend", ["InProcessBackend", "LabClient"]),
     module("Runner", "Lessons", ["EmbeddedFiles", "LiveBackend"]),

@@ -1,7 +1,11 @@
 import SimBase
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 @Suite struct DescriptionTests {
   private func describe(_ services: String, files: [String: String] = [:]) throws -> ApplicationDescription {

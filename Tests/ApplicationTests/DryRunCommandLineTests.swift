@@ -1,7 +1,11 @@
 import ArgumentParser
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 @Suite struct DryRunCommandLineTests {
   private func parse(_ text: String) throws -> DryRunCommandLine {

@@ -7,7 +7,11 @@ import SimKernel
 import Simulation
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 @Suite struct DryRunTests {
   private static let stack: String = """

@@ -5,7 +5,11 @@ import Simulation
 import Testing
 import World
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 @testable import InProcessBackend
 
 @Suite struct ExperimentRunnerTests {

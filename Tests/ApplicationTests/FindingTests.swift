@@ -1,7 +1,11 @@
 import SimBase
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 @Suite struct FindingTests {
   private static let check = "healthcheck: {test: curl -f localhost, interval: 2s}"

@@ -1,7 +1,11 @@
 import SimBase
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 @Suite struct ImageFactsTests {
   private static let stack: String = "services:\n  app: {image: example/app:1, ports: ['80:3000']}"

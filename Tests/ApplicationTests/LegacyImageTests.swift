@@ -1,7 +1,11 @@
 import SimBase
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 @Suite struct LegacyImageTests {
   private func experiment(traefik tag: String, on version: String) throws -> TestExperiment {

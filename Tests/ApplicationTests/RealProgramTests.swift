@@ -3,7 +3,11 @@ import EngineTypes
 import SimBase
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 /// Tests the conclusions from measurements. `Tests/Clients/real_experiment.py` takes them from real programs.
 @Suite struct RealProgramTests {

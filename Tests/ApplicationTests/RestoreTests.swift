@@ -3,7 +3,11 @@ import InProcessBackend
 import SimBase
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 /// Restoring a captured swarm, and experiments that start from one.
 @Suite struct RestoreTests {

@@ -3,7 +3,11 @@ import EngineTypes
 import SimBase
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 /// Updates that were unfinished when their swarm was captured.
 @Suite struct RestoredUpdateTests {

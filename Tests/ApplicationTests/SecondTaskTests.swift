@@ -1,7 +1,11 @@
 import SimBase
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 @Suite struct SecondTaskTests {
   private static let smallCluster = ["--managers", "1", "--workers", "2"]

@@ -4,7 +4,11 @@ import SimBase
 import Simulation
 import Testing
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 @testable import World
 
 /// Runs the same experiments with probes and health checks that sleep, and with ones that never do.

@@ -9,7 +9,11 @@ import SimKernel
 import Simulation
 import World
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 /// A captured swarm that a test describes. It begins with the leader `m` and the workers `a` and `b`.
 struct TestCapture {

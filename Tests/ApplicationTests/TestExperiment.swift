@@ -2,7 +2,11 @@ import ArgumentParser
 import InProcessBackend
 import SimBase
 
+@testable import Applications
 @testable import Experiment
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+@testable import Scenarios
 
 /// An experiment on files that exist only in memory, in the folder `/app`.
 struct TestExperiment {

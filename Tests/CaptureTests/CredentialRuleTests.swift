@@ -3,7 +3,8 @@ import EngineTypes
 import SimBase
 import Testing
 
-@testable import Experiment
+@testable import ExperimentPlanning
+@testable import Scenarios
 
 @Suite struct CredentialRuleTests {
   private func spec(_ container: JSON) -> JSON { ["TaskTemplate": ["ContainerSpec": container]] }

@@ -4,7 +4,7 @@ import SimBase
 import Testing
 
 @testable import Capture
-@testable import Experiment
+@testable import Applications
 
 /// In the expected values, `#` stands for a marker.
 @Suite struct RedactorTests {

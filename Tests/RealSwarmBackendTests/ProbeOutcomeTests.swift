@@ -1,7 +1,9 @@
 import SimBase
 import Testing
 
-@testable import Experiment
+@testable import Applications
+@testable import ExperimentPlanning
+@testable import Scenarios
 
 @Suite struct ProbeOutcomeTests {
   private func trial(port: UInt16, loss: ProbeFailure?) -> ProbePreflightResult {

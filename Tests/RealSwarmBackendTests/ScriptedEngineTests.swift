@@ -1,7 +1,7 @@
 import ClusterControl
 import EngineTransport
 import EngineTypes
-import Experiment
+import ExperimentPlanning
 import Foundation
 import LabFiles
 import OSSupport

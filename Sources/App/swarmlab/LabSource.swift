@@ -1,4 +1,4 @@
-import Experiment
+import ExperimentPlanning
 import LabStore
 import OSSupport
 import Personas

@@ -2,6 +2,7 @@ import ArgumentParser
 import EngineTypes
 import OSSupport
 import Personas
+import SimBase
 import Workloads
 import YAML
 
@@ -59,7 +60,7 @@ struct SimulatedImageOptions: ParsableArguments {
 
   /// Reads a lock, and warns if the stack files from which it was made now name other images.
   private static func readImageLock(at path: String) throws(LabError) -> ImageLock {
-    let bytes = try Files.read(path, stoppingAfter: ImageLock.byteLimit)
+    let bytes = try Files.read(path, as: .text)
     let lock: ImageLock
     do { lock = try ImageLock(bytes: bytes) } catch { throw .refused("\(path) \(error.reason.printable)") }
     let files = lock.stackFiles.map { Files.parentFolder(of: Files.absolutePath(path)) + "/" + $0 }

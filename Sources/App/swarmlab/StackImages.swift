@@ -1,3 +1,4 @@
+import Applications
 import Builder
 import DockerCLI
 import EngineTypes
@@ -8,15 +9,15 @@ import SimBase
 struct StackImages {
   struct Use {
     let reference: ImageReference
-    /// The `build` key of a service that uses the image; null if none has one.
-    let build: JSON
+    /// The `build` key of a service that uses the image; nil if none has one.
+    let build: StackService.Build?
     let folder: String
 
     func readDockerfile() -> Dockerfile? {
-      if build.isNull { return nil }
+      guard let build else { return nil }
       func resolve(_ path: String, in folder: String) -> String { path.hasPrefix("/") ? path : folder + "/" + path }
       let path = resolve(
-        build["dockerfile"].string ?? "Dockerfile", in: resolve(build["context"].string ?? ".", in: folder))
+        build.dockerfile ?? "Dockerfile", in: resolve(build.context ?? ".", in: folder))
       guard Files.isRegularFile(path), Files.size(of: path) <= 256 << 10, let bytes = try? Files.read(path) else {
         return nil
       }
@@ -35,13 +36,14 @@ struct StackImages {
     }
     let folder = Files.parentFolder(of: Files.absolutePath(files.first ?? "."))
     var uses = SortedMap<String, Use>()
-    for service in stack.services.values {
+    for service in stack.services.map(\.entry) {
       guard let reference = try? ImageReference(service["image"].string ?? "").withDefaultTag,
-        uses[reference.familiar]?.build.isNull != false
+        uses[reference.familiar]?.build == nil
       else { continue }
-      uses[reference.familiar] = Use(reference: reference, build: service["build"], folder: folder)
+      uses[reference.familiar] = Use(
+        reference: reference, build: StackService.Build(ofService: service), folder: folder)
     }
     self.uses = uses.map(\.value)
-    serviceNames = stack.services.keys.map { String($0.dropFirst("s_".count)) }
+    serviceNames = stack.services.map { String(($0.spec["Name"].string ?? "").dropFirst("s_".count)) }
   }
 }

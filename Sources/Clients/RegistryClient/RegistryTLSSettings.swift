@@ -42,7 +42,7 @@ package struct RegistryTLSSettings {
     do throws(LabError) {
       var bundle: [UInt8] = []
       for path in [system].compactMap({ $0 }) + authorities {
-        let bytes = try Files.read(path, stoppingAfter: 8 << 20)
+        let bytes = try Files.read(path, as: .text)
         bundle += (path == system ? bytes : Array(DecodedTextFile(bytes).text.utf8)) + [0x0A]
       }
       try Files.write(bundle, to: bundlePath, flushesToDisk: false)

@@ -3,17 +3,16 @@ import SimBase
 import Workloads
 
 extension ImageFacts {
-  /// Works out what a Dockerfile gives an image, without building it. `build` is the service's key of that name.
-  /// `baseConfig` returns what is known about a base image. Returns nil if a build would fail.
+  /// Works out what a Dockerfile gives an image, without building it. `baseConfig` returns what is known about a
+  /// base image. Returns nil if a build would fail.
   public init?(
-    _ reference: ImageReference, dockerfile: Dockerfile, build: JSON, baseConfig: (ImageReference) -> ImageConfig?
+    _ reference: ImageReference, dockerfile: Dockerfile, target: String?, arguments given: SortedMap<String, String>,
+    baseConfig: (ImageReference) -> ImageConfig?
   ) {
-    var given = SortedMap<String, String>()
-    for field in build["args"].fields ?? [] { given[field.key] = field.value.string }
     var arguments = BuildArguments(clientValues: given)
     var stages: [(name: String?, config: ImageConfig)] = []
     var editor = ImageConfigEditor(ImageConfig())
-    let target = build["target"].string?.lowercased()
+    let target = target?.lowercased()
     instructions: for instruction in dockerfile.instructions {
       switch instruction.kind {
       case .from(let image, let name, _):

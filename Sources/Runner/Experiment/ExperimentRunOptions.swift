@@ -1,8 +1,12 @@
+import Applications
 import ArgumentParser
 import DockerCLI
 import EngineTypes
+import ExperimentPlanning
+import ExperimentReports
 import LabFiles
 import OSSupport
+import Scenarios
 import SimBase
 
 /// The options and logic of `swarmlab experiment`, shared by the terminal, lab files and the dashboard.

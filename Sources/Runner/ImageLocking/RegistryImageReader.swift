@@ -56,7 +56,7 @@ package final class RegistryImageReader {
     var tls = try RegistryTLSSettings(host: domain, bundlePath: "\(folder)/\(domain).pem", environment: Self.variable)
     tls.verifiesServer = !insecureRegistries.contains(domain)
     let host = RegistrySession.Host(
-      send: curl.send, login: { Self.login(for: reference) },
+      send: curl.send, login: { DockerClientSettings().login(forImage: reference.familiar) ?? .null },
       wait: { [showProgress] delay in
         showProgress("\(domain) is busy; waiting \(delay)")
         sleep(UInt32(clamping: delay.seconds))
@@ -64,13 +64,6 @@ package final class RegistryImageReader {
     let session = RegistrySession(domain: domain, tls: tls, timeout: timeout, host: host)
     sessions[domain] = session
     return session
-  }
-
-  /// Returns the login that docker would send to an engine for this image.
-  private static func login(for reference: ImageReference) -> JSON {
-    guard let header = DockerClientSettings().loginHeaders(forImage: reference.familiar).first else { return .null }
-    let bytes = Base64.decode(header.value.replacing("-", with: "+").replacing("_", with: "/"))
-    return (try? JSON.parse(bytes ?? [])) ?? .null
   }
 
   private static func variable(_ name: String) -> String? {

@@ -1,6 +1,7 @@
-import Experiment
+import ExperimentPlanning
 import NIOConcurrencyHelpers
 import Personas
+import Scenarios
 import Simulation
 
 /// The swarm of a plan and a seed, before any stack is deployed. It is formed on first use, and serves every plan that

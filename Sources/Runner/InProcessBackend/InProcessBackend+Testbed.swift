@@ -1,8 +1,9 @@
 import Engine
 import EngineTypes
-import Experiment
+import ExperimentPlanning
 import Explain
 
+import Scenarios
 import SimBase
 import SimKernel
 import Simulation

@@ -1,8 +1,11 @@
+import Applications
 import ArgumentParser
 import DockerCLI
 import Experiment
+import ExperimentPlanning
 import NIOConcurrencyHelpers
 import OSSupport
+import Scenarios
 import SimBase
 
 /// Simulates an experiment's runs on several threads. A run's result depends only on its plan, scenario and seed.

@@ -1,5 +1,5 @@
 import Engine
-import Experiment
+import ExperimentPlanning
 import SimBase
 import SimKernel
 import SwarmManager

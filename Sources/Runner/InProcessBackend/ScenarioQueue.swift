@@ -1,5 +1,7 @@
-import Experiment
+import Applications
+import ExperimentPlanning
 import NIOConcurrencyHelpers
+import Scenarios
 import SimBase
 import Simulation
 

@@ -1,6 +1,7 @@
 import EngineTypes
-import Experiment
+import ExperimentPlanning
 import OSSupport
+import Scenarios
 import SimBase
 import SimKernel
 import SwarmStore

@@ -1,6 +1,7 @@
+import Applications
 import Capture
 import EngineTypes
-import Experiment
+import ExperimentPlanning
 import InProcessBackend
 import LabFiles
 import OSSupport

@@ -1,3 +1,4 @@
+import Applications
 import ArgumentParser
 import Builder
 import DockerCLI
@@ -113,7 +114,9 @@ struct LockImagesCommand: ParsableCommand {
     do { return try read(use.reference) } catch {
       guard earlier == nil || earlier?.origin == .dockerfile, let dockerfile = use.readDockerfile() else { throw error }
       report("\(use.reference.familiar): \(error). Its Dockerfile is read instead.")
-      let facts = ImageFacts(use.reference, dockerfile: dockerfile, build: use.build) { base in
+      let facts = ImageFacts(
+        use.reference, dockerfile: dockerfile, target: use.build?.target, arguments: use.build?.arguments ?? [:]
+      ) { base in
         if base == .scratch { return nil }
         do {
           let facts = try read(base)
@@ -131,11 +134,12 @@ struct LockImagesCommand: ParsableCommand {
 
   private func readEarlierLock() throws -> ImageLock? {
     guard Files.exists(output) else { return nil }
-    let bytes = Files.isRegularFile(output) ? try Files.read(output, stoppingAfter: ImageLock.byteLimit) : [0]
-    if bytes.isEmpty { return nil }
-    guard ImageLock.isLock(startingWith: bytes) else {
+    let start = Files.isRegularFile(output) ? try Files.readStart(of: output) : [0]
+    if start.isEmpty { return nil }
+    guard ImageLock.isLock(startingWith: start) else {
       throw LabError.refused("\(output) exists and is not an image lock, so it is left as it is. Name another file.")
     }
+    let bytes = try Files.read(output, as: .text)
     do { return try ImageLock(bytes: bytes) } catch {
       if error.isOfLaterFormat { throw LabError.refused("\(output) \(error.reason)") }
       // A damaged lock, such as one with a merge conflict, is what this command repairs.

@@ -1,7 +1,8 @@
+import Applications
 import Capture
 import ClusterControl
 import EngineTypes
-import Experiment
+import ExperimentPlanning
 import InProcessBackend
 import LabStore
 import OSSupport

@@ -1,10 +1,12 @@
+import Applications
 import ArgumentParser
 import ClusterControl
-import Experiment
+import ExperimentPlanning
 import InProcessBackend
 import LabFiles
 import LabStore
 import OSSupport
+import Scenarios
 import SimBase
 import Simulation
 import World

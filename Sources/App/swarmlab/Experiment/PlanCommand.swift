@@ -1,12 +1,15 @@
+import Applications
 import ArgumentParser
 import ClusterControl
 import EngineTransport
 import EngineTypes
 import Experiment
+import ExperimentPlanning
 import InProcessBackend
 import LabClient
 import LabStore
 import OSSupport
+import Scenarios
 import SimBase
 import Simulation
 import World

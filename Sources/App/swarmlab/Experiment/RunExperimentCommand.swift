@@ -1,12 +1,15 @@
+import Applications
 import ArgumentParser
 import ClusterControl
 import EngineTypes
 import Experiment
+import ExperimentPlanning
 import InProcessBackend
 import LabFiles
 import NIOConcurrencyHelpers
 import OSSupport
 import RealSwarmBackend
+import Scenarios
 import SimBase
 
 /// The `swarmlab experiment` command, which injects failures into a user's stack and reports the outages.

@@ -1,9 +1,11 @@
+import Applications
 import ArgumentParser
 import EngineTypes
-import Experiment
+import ExperimentPlanning
 import InProcessBackend
 import OSSupport
 import RealSwarmBackend
+import Scenarios
 import SimBase
 
 /// The command that each swarm task of `experiment --on` runs. It simulates its share of the experiment's seeds, and

@@ -1,12 +1,14 @@
 import Engine
 import EngineTypes
 import Experiment
+import ExperimentPlanning
 import LabClient
 import LabStore
 import LiveBackend
 import OSSupport
 import Personas
 import RealContainers
+import Scenarios
 import SimBase
 import SimServers
 import World

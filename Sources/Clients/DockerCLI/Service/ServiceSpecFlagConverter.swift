@@ -229,7 +229,8 @@ enum ServiceSpecFlagConverter {
   }
 
   /// Returns the IDs of secrets or configs by their names. Without a session, each has its name as its ID.
-  static func lookUpIDs(of names: [String], kind: String, in session: CLISession?) throws(CLIError) -> [String: String] {
+  static func lookUpIDs(of names: [String], kind: String, in session: CLISession?) throws(CLIError) -> [String: String]
+  {
     guard let session else { return Dictionary(names.map { ($0, $0) }) { first, _ in first } }
     var filters = APIListFilters()
     for name in names { filters.add(key: "name", value: name) }

@@ -1,8 +1,12 @@
+import Applications
 import Capture
 import DockerCLI
 import EngineAPI
 import EngineTypes
+import ExperimentPlanning
+import ExperimentReports
 import OSSupport
+import Scenarios
 import SimBase
 import SimKernel
 import SwarmModel

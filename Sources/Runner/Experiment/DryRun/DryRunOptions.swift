@@ -1,4 +1,6 @@
 import ArgumentParser
+import ExperimentPlanning
+import ExperimentReports
 
 /// The options that `swarmlab plan` shares with an experiment.
 package struct DryRunOptions: ParsableArguments {

@@ -1,6 +1,8 @@
+import Applications
 import Capture
 import EngineTransport
 import EngineTypes
+import ExperimentPlanning
 import OSSupport
 import SimBase
 import SimKernel

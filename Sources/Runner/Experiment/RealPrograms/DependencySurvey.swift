@@ -1,5 +1,8 @@
+import Applications
 import ClusterControl
 import EngineTypes
+import ExperimentPlanning
+import Scenarios
 import SimBase
 import SimKernel
 

@@ -1,5 +1,9 @@
+import Applications
 import ClusterControl
 import EngineTypes
+import ExperimentPlanning
+import ExperimentReports
+import Scenarios
 import SimBase
 import Timeline
 import World

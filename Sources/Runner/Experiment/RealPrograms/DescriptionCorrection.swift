@@ -1,3 +1,5 @@
+import Applications
+import ExperimentPlanning
 import SimBase
 import Timeline
 import World

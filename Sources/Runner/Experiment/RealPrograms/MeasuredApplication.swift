@@ -1,3 +1,4 @@
+import ExperimentPlanning
 import SimBase
 
 /// What the real programs of an application were seen to do.

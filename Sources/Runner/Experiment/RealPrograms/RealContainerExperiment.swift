@@ -1,3 +1,7 @@
+import Applications
+import ExperimentPlanning
+import ExperimentReports
+import Scenarios
 import SimBase
 
 /// Runs an experiment with the user's real programs, in real time.

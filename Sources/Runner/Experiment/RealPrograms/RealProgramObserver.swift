@@ -1,4 +1,6 @@
+import Applications
 import EngineTypes
+import ExperimentPlanning
 import SimBase
 import SwarmModel
 

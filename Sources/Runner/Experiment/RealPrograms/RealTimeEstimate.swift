@@ -1,3 +1,5 @@
+import Applications
+import ExperimentPlanning
 import SimBase
 
 /// How long a part of an experiment with real containers will take: from a quick recovery to none at all.

@@ -1,6 +1,7 @@
 import EngineTransport
 import EngineTypes
-import Experiment
+import ExperimentPlanning
+import Scenarios
 
 /// Reads the output of a `load --list-losses` that runs in a lab's server.
 final class LabLoadProbe: RunningProbe {

@@ -2,6 +2,7 @@ import ClusterControl
 import Engine
 import EngineTypes
 import Experiment
+import ExperimentPlanning
 import InProcessBackend
 import LabStore
 import SimBase

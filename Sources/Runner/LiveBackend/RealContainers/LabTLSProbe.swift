@@ -1,6 +1,7 @@
 import EngineTypes
-import Experiment
+import ExperimentPlanning
 import LabClient
+import Scenarios
 import SimKernel
 
 /// Sends requests over TLS to the loopback address at which a running lab serves a node's port.

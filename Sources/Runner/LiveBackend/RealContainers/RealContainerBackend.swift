@@ -1,11 +1,14 @@
+import Applications
 import ClusterControl
 import DockerCLI
 import EngineTransport
 import EngineTypes
 import Experiment
+import ExperimentPlanning
 import LabClient
 import LabStore
 import OSSupport
+import Scenarios
 import Shell
 import SimBase
 import SimKernel

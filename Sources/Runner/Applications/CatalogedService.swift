@@ -1,0 +1,180 @@
+import EngineTypes
+import SimBase
+import SwarmModel
+import Workloads
+
+/// A stack's service, together with what is known about its image from its Dockerfile and from the catalogue of common
+/// images.
+package struct CatalogedService: Sendable {
+  package let service: StackService
+  package let builtImage: DockerfileImageSummary?
+  /// The catalogue's entry for the service. An unknown service has an entry with the defaults.
+  package let known: ImageCatalog.Entry
+  /// The reason why the image catalogue's entry matches this service; nil if the service is not in the catalogue.
+  package let reason: String?
+  /// Whether the catalogue knows that the service's own image can run twice. A name or a base image does not show that.
+  private(set) var isKnownToRunTwice: Bool = false
+  /// Whether only the service's name suggests the catalogue's entry.
+  private var isMatchedByName: Bool = false
+  /// What was read from the service's image or its Dockerfile.
+  package var imageFacts: ImageFacts?
+
+  /// Patterns for the container folders that never hold application state, even if they are on a writable mount.
+  private static let statelessFolders: [String] = [
+    "/etc/*", "/run*", "/var/run*", "/tmp*", "/sys*", "/proc*", "/dev*", "/host*", "/rootfs*", "/var/lib/docker*",
+    "*/log", "*/logs", "*/log/*", "*cache*", "*/tmp", "*/node_modules", "*/vendor", "*/static*", "*/certs", "*/ssl",
+    "*/conf", "*/conf.d", "/docker-entrypoint*", "*.sock",
+  ]
+  /// Words that mark a bind mount as holding data, rather than code or configuration.
+  private static let dataWords: [String] = ["data", "upload", "storage", "media", "files", "db"]
+  /// Words that suggest that a host path is on a network file system.
+  private static let sharedWords: [String] = [
+    "nfs", "gluster", "ceph", "efs", "cifs", "smb", "nas", "juicefs", "shared",
+  ]
+
+  package init(_ service: StackService, reading input: ExperimentInputReader) {
+    let catalog = ImageCatalog.builtIn
+    let ownEntry = catalog.entry(forImage: service.image, of: service)
+    let isOfficial = ownEntry != nil && !service.image.contains("/") && service.build == nil
+    self.service = service
+    builtImage = isOfficial ? nil : DockerfileImageSummary(of: service, reading: input)
+    let baseEntry = builtImage.flatMap { catalog.entry(forImage: $0.baseImage, of: service) }
+    if let entry = catalog.entry(matchingNameOf: service, overriding: ownEntry ?? baseEntry) {
+      known = entry
+      reason = "its name"
+      isMatchedByName = true
+    } else if let ownEntry {
+      known = ownEntry
+      reason = "its image"
+      isKnownToRunTwice = ownEntry.isSingleWriter.map { !$0 } ?? (ownEntry.state == .stateless)
+    } else if let baseEntry, let builtImage {
+      known = baseEntry
+      reason = "\(builtImage.dockerfile) builds on \(builtImage.baseImage)"
+    } else {
+      known = ImageCatalog.Entry()
+      reason = nil
+    }
+  }
+
+  /// The source of what the catalogue's entry says.
+  var catalogSource: FactSource? { reason.map { FactSource(isMatchedByName ? .guessed : .catalogued, $0) } }
+
+  package var isTraefik: Bool { known.images.contains("traefik") }
+
+  /// Whether the service works only on a manager, because it reads the swarm through the Docker socket.
+  package var needsManager: Bool {
+    service.mountsDockerSocket && (known.needsManager || known.role == .proxy || service.spec.mode != .global)
+  }
+
+  /// The part of the service's description that does not depend on other services.
+  var ownDescription: ServiceDescription {
+    var description = ServiceDescription(role: known.role)
+    // The real program starts before its health check gives up, so an estimate must not be longer.
+    description.startup = known.startup.map { min($0, service.healthCheckTolerance.map { $0 / 2 } ?? $0) }
+    description.evidence[.role] = catalogSource
+    description.evidence[.startup] = known.startup.map { _ in FactSource(.guessed, "an estimate for its image") }
+    inferStatefulness(into: &description)
+    let hasOneTask = service.replicas == 1 && service.spec.mode != .global
+    let writtenMount = service.mounts.first { !$0.readOnly && $0.kind != .tmpfs && !Self.isStateless($0) }
+    if let isSingleWriter = known.isSingleWriter ?? (known.state == .data ? true : nil) {
+      description.writers = isSingleWriter ? .one : .unknown
+      description.evidence[.writers] = catalogSource
+    } else if hasOneTask, let mount = stateMounts.first ?? (known.role == .proxy ? writtenMount : nil) {
+      description.writers = .one
+      description.evidence[.writers] = FactSource(.guessed, "it has one replica, and can write to \(mount.target)")
+    }
+    applyImageFacts(to: &description)
+    return description
+  }
+
+  private func inferStatefulness(into description: inout ServiceDescription) {
+    let mounts = stateMounts
+    // A program that is no store is taken to be stateless unless the stack gives it somewhere to write.
+    if mounts.isEmpty, known.state == .stateless || known.state == .data && !known.role.isStore { return }
+    description.state = known.state
+    description.evidence[.state] = catalogSource
+    if known.state == .stateless, let mount = mounts.first {
+      description.state = known.role == .app ? .data : .cache
+      description.evidence[.state] = FactSource(.guessed, "it can write to \(mount.target)")
+    } else if let setting = service.firstSetting(matching: known.durableSettings) {
+      description.state = .data
+      description.evidence[.state] = FactSource(.guessed, "it is started with \(setting.filter { $0 != "*" })")
+    } else if known.role == .cache, !mounts.isEmpty, !service.shortName.lowercased().includes("cache") {
+      description.state = .data
+      description.evidence[.state] = FactSource(.guessed, "it is given a place to save its content")
+    }
+    description.paths = mounts.isEmpty ? Array(known.paths.prefix(1)) : mounts.map(\.target)
+    description.evidence[.paths] = mounts.isEmpty ? catalogSource : FactSource(.stated, "its mounts")
+    for storage in ServiceDescription.StateStorageScope.allCases {
+      guard let mount = mounts.first(where: { Self.storage(of: $0) == storage }) else { continue }
+      description.storage = storage
+      description.evidence[.storage] = FactSource(
+        storage == .shared && mount.kind == .bind ? .guessed : .stated, Self.mountDescription(mount))
+      return
+    }
+    description.evidence[.storage] = FactSource(.stated, "nothing is mounted there")
+  }
+
+  /// The mounts that hold the service's state. These are the writable mounts on the data folders that the image
+  /// catalogue lists. If there are none, they are the mounts that look like data.
+  private var stateMounts: [Mount] {
+    let writable = service.mounts.filter { !$0.readOnly }
+    let listed = writable.filter { mount in
+      (known.paths + declaredDataFolders).contains {
+        $0.isWithin(folder: mount.target) || mount.target.isWithin(folder: $0)
+      }
+        && !Self.isFile(mount)
+    }
+    if !listed.isEmpty { return listed.filter { known.role.isStore || $0.isVolume || !isUserCode($0) } }
+    if known.role.isBackground || known.role == .proxy { return [] }
+    return writable.filter { mount in
+      if Self.isStateless(mount) || mount.source.isEmpty || Self.isFile(mount) { return false }
+      return mount.isVolume || Self.looksLikeData(mount)
+    }
+  }
+
+  private func isUserCode(_ mount: Mount) -> Bool {
+    mount.source.isWithin(folder: service.folder) && !Self.looksLikeData(mount)
+  }
+
+  private static func looksLikeData(_ mount: Mount) -> Bool {
+    let names = [mount.source, mount.target].compactMap { $0.lowercased().split(separator: "/").last }
+    return names.contains { name in dataWords.contains { String(name).includes($0) } }
+  }
+
+  private static func isStateless(_ mount: Mount) -> Bool { isStateless(folder: mount.target) }
+
+  static func isStateless(folder: String) -> Bool { statelessFolders.contains { folder.matches(wildcard: $0) } }
+
+  private static func isFile(_ mount: Mount) -> Bool {
+    mount.kind == .bind && mount.target.firstMatch(of: /\w\.(conf|cnf|cfg|ini|ya?ml|toml|json|xml|sh|php|sql)$/) != nil
+  }
+
+  package static func storage(of mount: Mount) -> ServiceDescription.StateStorageScope {
+    if mount.kind == .tmpfs || mount.source.isEmpty { return .task }
+    let options = mount.volumeOptions?.driver?.options ?? Labels()
+    let hasPlugin = mount.kind == .cluster || !["", "local"].contains(mount.volumeOptions?.driver?.name ?? "")
+    let isRemote = !["", "none", "tmpfs", "ext4", "xfs", "btrfs"].contains(options["type"] ?? "")
+    let path = mount.kind == .bind ? mount.source : options["device"] ?? ""
+    let words = path.lowercased().split { !$0.isLetter }.map(String.init)
+    let looksShared = words.contains { word in sharedWords.contains { word == $0 || word == $0 + "fs" } }
+    return hasPlugin || isRemote || looksShared ? .shared : .node
+  }
+
+  private static func mountDescription(_ mount: Mount) -> String {
+    if mount.kind == .bind { return "the bind mount \(mount.source)" }
+    return mount.source.isEmpty ? "a \(mount.kind.rawValue) without a name" : "the volume \(mount.source)"
+  }
+
+  /// The volume or host folder that holds the service's state, worded for a report: `volume s_data` or `folder
+  /// /srv/db`.
+  package var stateLocation: String? { stateMounts.first { !$0.source.isEmpty }.map(Self.location) }
+
+  package static func location(of mount: Mount) -> String {
+    "\(mount.kind == .bind ? "folder" : "volume") \(mount.source)"
+  }
+}
+
+extension Mount {
+  fileprivate var isVolume: Bool { kind == .volume || kind == .cluster }
+}

@@ -1,0 +1,108 @@
+import EngineTypes
+import Personas
+import Shell
+import SimBase
+import SimServers
+import SimSockets
+import Workloads
+
+/// The routes of a reverse proxy, from its configuration files and from the labels and variables of other services.
+package struct ProxyRoutes: Sendable {
+  package struct Route: Sendable {
+    /// The port in the proxy's container; nil if any of its ports may serve the route.
+    package var port: UInt16?
+    package var host: String?
+    package var path: String = "/"
+    package let backend: String
+    package let evidence: String
+  }
+
+  package private(set) var routes: [Route] = []
+  /// Whether the user has given the proxy a configuration. Without one, nginx is a plain web server.
+  private(set) var isConfigured: Bool = false
+  /// A persona that gives the proxy's image the configuration that its Dockerfile copies in.
+  package private(set) var persona: ImagePersonaFile?
+
+  private static let fileSizeLimit: Int = 256 << 10
+  /// The maximum number of routes that are read from one proxy configuration. It is limited because every route is
+  /// probed.
+  private static let routeLimit: Int = 20
+
+  init(of proxy: CatalogedService, among services: [CatalogedService], reading input: ExperimentInputReader) {
+    let others = services.map(\.service).filter { $0.name != proxy.service.name }
+    readConfiguration(of: proxy, backends: others.filter(proxy.service.sharesNetwork), reading: input)
+    for backend in others {
+      if proxy.isTraefik { routes += Self.traefikRoutes(of: backend) }
+      if proxy.service.sharesNetwork(with: backend) {
+        routes += Self.routes(of: backend, fromSettingsMatching: proxy.known.routeKeys)
+      }
+    }
+  }
+
+  /// Returns a route for each HTTP router in a service's Traefik labels.
+  package static func traefikRoutes(of service: StackService) -> [Route] {
+    if service.labels.contains(where: { $0.key == "traefik.enable" && $0.value.lowercased() == "false" }) { return [] }
+    return service.labels.filter { $0.key.lowercased().matches(wildcard: "traefik.http.routers.*.rule") }.map {
+      key, rule in
+      let host = rule.firstMatch(of: /Host(?:Regexp)?\([`"]([\w.-]+)[`"]/).map { String($0.1) }
+      let path = rule.firstMatch(of: /(?:^|[^!])Path(?:Prefix)?\([`"](\/[\w.\/-]*)[`"]/).map { String($0.1) }
+      return Route(host: host, path: path ?? "/", backend: service.name, evidence: "the label \(key)")
+    }
+  }
+
+  /// Returns a proxy route for each of a service's labels and environment variables whose name matches one of the
+  /// wildcard patterns in `keys`.
+  private static func routes(of service: StackService, fromSettingsMatching keys: [String]) -> [Route] {
+    let settings = service.labels + service.containerLabels + service.variables
+    return settings.filter { setting in keys.contains { setting.key.matches(wildcard: $0) } }.map { key, value in
+      let path = value.firstMatch(of: /(?:^|Path\w*: ?)(\/[\w.\/-]*)/).map { String($0.1) }
+      let host = value.firstMatch(of: /^(?:https?:\/\/|.*Host: ?)?([\w.-]+)(?:$|[,; \/]|:\d)/).map { String($0.1) }
+      return Route(host: host, path: path ?? "/", backend: service.name, evidence: "\(key) of \(service.name)")
+    }
+  }
+
+  private mutating func readConfiguration(
+    of proxy: CatalogedService, backends: [StackService], reading input: ExperimentInputReader
+  ) {
+    let service = proxy.service
+    let files = ContainerFileView(of: service, built: proxy.builtImage, reading: input)
+    isConfigured = files.sources.contains { $0.target.hasPrefix("/etc/") && !$0.target.hasSuffix("time") }
+    let image = proxy.builtImage?.baseImage ?? service.image
+    guard let reference = try? ImageReference(image),
+      let base = try? ImagePersonaLibrary().persona(for: reference), let kind = base.proxyKind
+    else { return }
+    // The default configuration of nginx has no route to another service.
+    if reference.familiarName == "nginx", proxy.builtImage == nil, files.sources.isEmpty, service.arguments.isEmpty {
+      return
+    }
+    let imageFiles = base.initialFileTree()
+    var copiedFiles = SortedMap<String, String>()
+    let environment = ProgramEnvironment(
+      hostname: service.shortName, addresses: [], arguments: service.arguments,
+      environment: service.variables.map { "\($0.key)=\($0.value)" },
+      read: { path in
+        let bytes = files.read(path, atMost: Self.fileSizeLimit)
+        if let bytes, files.isCopiedIn(path) { copiedFiles[path] = String(decoding: bytes, as: UTF8.self) }
+        return bytes ?? (try? imageFiles.read(path))
+      },
+      list: { folder in files.listFolder(folder, mergingImageEntries: (try? imageFiles.listDirectory(folder)) ?? []) })
+    guard let config = kind.parseConfig(in: environment, assumesValidClients: true), config.error == nil else { return }
+    var resolvesAllNames = true
+    for route in config.entryRoutes {
+      let found = route.upstreamHosts.map { host in backends.first { $0.hostNames.contains(host.lowercased()) } }
+      if found.contains(where: { $0 == nil }) { resolvesAllNames = false }
+      for backend in found.compactMap({ $0 }) where routes.count < Self.routeLimit {
+        let evidence = "a route in the configuration of \(service.name)"
+        routes.append(
+          Route(port: route.port, host: route.host, path: route.path, backend: backend.name, evidence: evidence))
+      }
+    }
+    // With an upstream outside the stack, the simulated proxy would not start. A generic stand-in takes its place.
+    guard !copiedFiles.isEmpty, resolvesAllNames, let own = try? ImageReference(service.image) else { return }
+    let document: JSON = [
+      "image": .string(own.familiarName), "from": .string(image),
+      "files": .object(copiedFiles.map { .init($0.key, .string($0.value)) }),
+    ]
+    persona = ImagePersonaFile(name: "\(service.name).yml", text: document.text + "\n")
+  }
+}

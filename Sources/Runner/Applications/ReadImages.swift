@@ -1,0 +1,57 @@
+import Capture
+import EngineTypes
+import Personas
+import SimBase
+import Workloads
+
+/// What was read from the user's images before an experiment: by a capture, or by `swarmlab images lock`.
+package struct ReadImages: Sendable {
+  private let captured: [ImageFacts]
+  private let lock: (path: String, content: ImageLock)?
+
+  package init(lockFile: String?, captured swarm: CapturedSwarm?, reading input: ExperimentInputReader)
+    throws(ExperimentError)
+  {
+    captured = (swarm?.images ?? []).compactMap { image in
+      guard !image.config.isNull, let reference = try? ImageReference(image.reference) else { return nil }
+      return ImageFacts(reference, origin: .capture, config: ImageConfig(inspected: image.config))
+    }
+    guard let path = lockFile else {
+      lock = nil
+      return
+    }
+    guard let bytes = input.readFile(path, atMost: ImageLock.byteLimit) else {
+      throw .badInput(
+        "cannot read \(path): it is missing, or no file of at most \(ImageLock.byteLimit >> 20) MiB. "
+          + "`swarmlab images lock -c stack.yml` writes an image lock.")
+    }
+    do { lock = (path, try ImageLock(bytes: bytes)) } catch { throw .badInput("\(path) \(error.reason)") }
+  }
+
+  private var all: [ImageFacts] { captured + (lock?.content.images ?? []) }
+
+  /// Returns the facts about a service's image. The image itself counts before the Dockerfile, as it is what runs.
+  package func facts(ofImage image: String, builtBy built: DockerfileImageSummary?) -> ImageFacts? {
+    guard let reference = try? ImageReference(image) else { return nil }
+    let read = all.facts(for: reference)
+    if let read, read.origin != .dockerfile { return read }
+    let current = built?.makeFacts(named: reference) { base in
+      all.facts(for: base)?.config ?? (try? ImagePersonaLibrary().persona(for: base))?.config
+    }
+    return current ?? read
+  }
+
+  /// Returns the facts for the simulated engines.
+  package func facts(including services: [CatalogedService]) -> [ImageFacts] {
+    services.compactMap(\.imageFacts).filter { !all.contains($0) } + all
+  }
+
+  /// Returns the message that the lock is stale; nil if there is no lock, or it fits these images.
+  package func stalenessMessage(forImages images: [String]) -> String? {
+    guard let lock else { return nil }
+    let used = images.compactMap { try? ImageReference($0) }.filter {
+      captured.facts(for: $0) == nil || lock.content.images.facts(for: $0) != nil
+    }
+    return ImageLock.stalenessMessage(ofFile: lock.path, differences: lock.content.differences(from: used))
+  }
+}

@@ -1,0 +1,120 @@
+import Capture
+import DockerCLI
+import EngineTypes
+import SimBase
+
+/// A record of the user's files and environment variables that an experiment has read. It is enough to repeat the
+/// experiment on another thread or machine.
+package struct RecordedExperimentInput: Sendable, Archivable {
+  package var workingDirectory: String = "/"
+  package var files: SortedMap<String, [UInt8]> = [:]
+  package var folders: SortedMap<String, [String]> = [:]
+  package var variables: SortedMap<String, String> = [:]
+
+  package init() {}
+
+  package mutating func archive(_ a: inout Archive) {
+    a.field(&workingDirectory)
+    a.archiveMap(&files, blankKey: "", blankValue: [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.archiveMap(&folders, blankKey: "", blankValue: [], key: { $0.field(&$1) }, value: { $0.field(&$1) })
+    a.field(&variables)
+  }
+}
+
+/// Reads the files and environment variables that an experiment needs. It either reads and records them from the user's
+/// machine, or replays an earlier recording.
+package final class ExperimentInputReader {
+  package private(set) var recorded: RecordedExperimentInput
+  private let machine: (any CLIHost)?
+  private var size: (String) -> Int? = { _ in 0 }
+
+  /// Creates a reader that reads from the user's machine and records the results. `size` must return the size of a
+  /// regular file without reading it, and nil for any other path.
+  package init(_ machine: any CLIHost, size: @escaping (String) -> Int? = { _ in 0 }) {
+    self.machine = machine
+    self.size = size
+    recorded = RecordedExperimentInput()
+    recorded.workingDirectory = machine.workingDirectory
+  }
+
+  package init(_ recorded: RecordedExperimentInput) {
+    machine = nil
+    self.recorded = recorded
+  }
+
+  /// The folder of the files that a captured swarm provides. No path that begins with it reaches this machine, whatever
+  /// `..` follows.
+  package static let capturedFolder: String = "/swarmlab-capture"
+
+  /// Adds a file to `capturedFolder`, and returns its path.
+  package func addCapturedFile(_ content: [UInt8], named name: String) -> String {
+    let path = Self.capturedFolder + "/" + name
+    recorded.files[path] = content
+    return path
+  }
+
+  package func absolutePath(_ path: String) -> String {
+    cleanPath(path.hasPrefix("/") ? path : recorded.workingDirectory + "/" + path)
+  }
+
+  package func readFile(_ path: String, as kind: InputKind = .archive) throws(HostFileError) -> [UInt8] {
+    let path = absolutePath(path)
+    if let bytes = recorded.files[path] { return bytes }
+    guard let bytes = try machine?.readFile(path, as: kind) else {
+      throw HostFileError(reason: "no such file or directory")
+    }
+    recorded.files[path] = bytes
+    return bytes
+  }
+
+  /// Reads a file. Returns nil if it is larger than `limit` bytes, or is not a regular file.
+  package func readFile(_ path: String, atMost limit: Int) -> [UInt8]? {
+    if path.hasPrefix(Self.capturedFolder) { return recorded.files[path].flatMap { $0.count <= limit ? $0 : nil } }
+    return size(absolutePath(path)) ?? .max <= limit ? try? readFile(path) : nil
+  }
+
+  /// Reads and validates the file of a captured swarm.
+  package func readCapturedSwarm(_ path: String) throws(ExperimentError) -> CapturedSwarm {
+    let bytes: [UInt8]
+    do { bytes = try readFile(path, as: .capture) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
+    do { return try CapturedSwarm(bytes: bytes, source: path) } catch { throw .badInput("\(error)") }
+  }
+
+  /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
+  package func readUnicodeText(_ path: String) throws(ExperimentError) -> String {
+    let saved: DecodedTextFile
+    do { saved = DecodedTextFile(try readFile(path, as: .text)) } catch {
+      throw .badInput("cannot read \(path): \(error.reason).")
+    }
+    if let line = saved.firstGuessedLine {
+      throw .badInput("\(path):\(line): this line is not Unicode; save the file as UTF-8.")
+    }
+    return saved.text
+  }
+
+  /// Returns the names of a folder's entries, or nil if the folder does not exist.
+  package func listFolder(_ folder: String) -> [String]? {
+    if folder.hasPrefix(Self.capturedFolder) { return nil }
+    let folder = absolutePath(folder)
+    if let machine, machine.isFolder(folder) { recorded.folders[folder] = machine.listDirectory(folder) }
+    return recorded.folders[folder]
+  }
+
+  package func environmentVariable(_ name: String) -> String? {
+    if let value = machine?.environmentVariable(name) { recorded.variables[name] = value }
+    return recorded.variables[name]
+  }
+}
+
+/// The reason why an experiment, or one of its runs, has no result.
+package enum ExperimentError: Error, Sendable, Equatable {
+  /// An input file or command-line flag is invalid.
+  case badInput(String)
+  case cannotTell(String)
+
+  package var reason: String {
+    switch self {
+    case .badInput(let reason), .cannotTell(let reason): reason
+    }
+  }
+}

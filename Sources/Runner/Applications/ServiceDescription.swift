@@ -1,0 +1,91 @@
+import SimBase
+
+/// What an experiment assumes about one service, such as which services it depends on and which data it must keep.
+///
+/// `ApplicationDescription` infers these properties from the stack's files. The user can correct them under
+/// `application:` in an experiment file, whose keys are the raw values here.
+package struct ServiceDescription: Sendable {
+  package enum YAMLKey: String, CaseIterable, Comparable, Sendable {
+    case role, needs, calls, state, paths, storage, writers, members, quorum, startup, critical
+
+    package static func < (a: YAMLKey, b: YAMLKey) -> Bool { a.rawValue < b.rawValue }
+  }
+
+  package enum ApplicationRole: String, CaseIterable, Sendable {
+    case app, proxy, database, cache, queue, storage, tool, worker, exporter, agent, backup, scheduler, setup
+
+    package var isStore: Bool { [.database, .cache, .queue, .storage].contains(self) }
+    /// Whether services with this role work in the background, so that users' requests never wait for them.
+    var isBackground: Bool { [.worker, .exporter, .agent, .backup, .scheduler, .setup].contains(self) }
+  }
+
+  package enum Statefulness: String, CaseIterable, Sendable {
+    case stateless = "none"
+    /// The service holds only cached content, so losing that content is acceptable.
+    case cache
+    /// The service holds data that must persist. If it restarts without that data, it has not recovered.
+    case data
+  }
+
+  /// Where a service's state is stored. The cases are ordered from the least durable to the most.
+  package enum StateStorageScope: String, CaseIterable, Sendable {
+    /// The state is in the container or in an anonymous volume. Every new task starts empty.
+    case task
+    /// The state is in a local volume or a bind mount. A task on another node starts empty.
+    case node
+    /// The state is on a file server or in a plugin volume, which every node can reach.
+    case shared
+  }
+
+  /// How many tasks of a service may run at once.
+  package enum Writers: String, CaseIterable, Sendable {
+    /// Two tasks at once would split or corrupt the state, or do the same work twice.
+    case one
+    case many
+    /// There is no evidence either way. Running it twice is no finding, and `--fix` does not do so.
+    case unknown
+  }
+
+  /// Another service that this one calls.
+  package struct Dependency: Sendable {
+    package let service: String
+    /// Whether every request fails while that service is unavailable.
+    package var isNeeded: Bool
+    package var source: FactSource
+
+    package init(service: String, isNeeded: Bool, source: FactSource) {
+      self.service = service
+      self.isNeeded = isNeeded
+      self.source = source
+    }
+
+    package var evidence: String { source.kind == .observed ? "measured: " + source.detail : source.detail }
+  }
+
+  /// The time that a container takes to start listening when its image is unknown and a generic simulated image
+  /// replaces it. The delay is long enough to reveal a missing health check.
+  package static let genericStartup: Duration = .seconds(2)
+
+  package var role: ApplicationRole = .app
+  package var dependencies: [Dependency] = []
+  package var state: Statefulness = .stateless
+  /// The folders in the container that hold the state.
+  package var paths: [String] = []
+  package var storage: StateStorageScope = .task
+  package var writers: Writers = .unknown
+  /// The services whose tasks form one clustered store, including this one. Empty if it is not clustered.
+  package var members: [String] = []
+  /// The minimum number of member tasks that a clustered data store needs in order to serve requests.
+  package var quorum: Int = 1
+  /// How long the service's server takes to start listening. If nil, the start-up time of its image is used.
+  package var startup: Duration?
+  /// Whether users depend on the service, so that thresholds apply to it.
+  package var isCritical: Bool = true
+  /// For each property that does not have its default value, where it comes from.
+  package var evidence: SortedMap<YAMLKey, FactSource> = [:]
+
+  package var isSingleWriter: Bool { writers == .one }
+
+  /// The services without which this one cannot answer.
+  package var needs: [String] { dependencies.filter(\.isNeeded).map(\.service) }
+}

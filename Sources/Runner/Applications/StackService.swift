@@ -1,0 +1,154 @@
+import Capture
+import DockerCLI
+import EngineTypes
+import SimBase
+import SwarmModel
+
+/// One service of a stack file or a captured swarm: its spec, and what a spec does not say.
+package struct StackService: Sendable {
+  /// The `build:` of a stack file.
+  package struct Build: Sendable {
+    package let context: String?
+    package let dockerfile: String?
+    package let target: String?
+    package let arguments: SortedMap<String, String>
+
+    /// Reads the key from a service of a merged stack. Returns nil if the service has none.
+    package init?(ofService entry: JSON) {
+      let build = entry["build"]
+      if build.isNull { return nil }
+      context = build["context"].string
+      dockerfile = build["dockerfile"].string
+      target = build["target"].string
+      let given = (build["args"].fields ?? []).compactMap { field in field.value.string.map { (field.key, $0) } }
+      arguments = SortedMap(given)
+    }
+  }
+
+  /// The service's spec, in which networks have their names instead of IDs.
+  package let spec: ServiceSpec
+  package let container: ContainerSpec
+  /// The key in the stack file, such as `web`.
+  package let shortName: String
+  package let stackName: String
+  /// The folder of the stack's first file.
+  package let folder: String
+  /// The networks that the service's own stack creates.
+  let privateNetworks: [String]
+  /// For each config and secret, its path in the container and the user's file. An external one has no file.
+  let injectedFiles: [(target: String, source: String?)]
+  /// The lowercase names under which other services on its networks find it.
+  let hostNames: [String]
+  package var build: Build?
+  /// The full names of the services under `depends_on`.
+  package var dependsOn: [String] = []
+
+  package static let stackLabel: String = "com.docker.stack.namespace"
+
+  /// `ownNetworks` are those that the service's stack creates. The files of configs and secrets are given by name.
+  package init(
+    _ spec: ServiceSpec, folder: String, ownNetworks: [String] = [], configFiles: [String: String] = [:],
+    secretFiles: [String: String] = [:]
+  ) {
+    var container = spec.task.container ?? ContainerSpec()
+    for index in container.mounts.indices { container.mounts[index].target = cleanPath(container.mounts[index].target) }
+    self.spec = spec
+    self.container = container
+    self.folder = folder
+    stackName = spec.annotations.labels[Self.stackLabel] ?? ""
+    shortName = String(spec.name.trimmingPrefix(stackName + "_"))
+    privateNetworks = spec.joinedNetworks.map(\.target).filter(ownNetworks.contains)
+    let configs = container.configs.map { ($0.file, "/", configFiles[$0.configName]) }
+    let secrets = container.secrets.map { ($0.file, "/run/secrets/", secretFiles[$0.secretName]) }
+    injectedFiles = (configs + secrets).compactMap { file, defaultFolder, source in
+      guard let path = file?.name else { return nil }
+      return (path.hasPrefix("/") ? path : defaultFolder + path, source)
+    }
+    let ownNames = [shortName, spec.name].flatMap { [$0, "tasks." + $0] }
+    let otherNames = spec.joinedNetworks.flatMap(\.aliases) + [container.hostname]
+    hostNames = (ownNames + otherNames).filter { !$0.isEmpty }.map { $0.lowercased() }
+  }
+
+  /// The name in the swarm, such as `s_web`.
+  package var name: String { spec.name }
+  /// Whether the service is known only from a captured swarm, and from no stack file.
+  package var isCaptured: Bool { folder == ExperimentInputReader.capturedFolder }
+  /// The image as the user wrote it. The digest of a captured service was added by docker.
+  package var image: String { isCaptured ? String(container.image.prefix { $0 != "@" }) : container.image }
+  package var networks: [String] { spec.joinedNetworks.map(\.target) }
+  package var mounts: [Mount] { container.mounts }
+  /// The number of tasks of a replicated service or job; 1 for a global one.
+  package var replicas: Int {
+    switch spec.mode {
+    case .replicated(let count), .replicatedJob(_, let count): min(InputLimits.tasks, Int(clamping: count))
+    case .global, .globalJob: 1
+    }
+  }
+  /// Whether the service is neither a job nor scaled to zero.
+  package var keepsRunning: Bool { !spec.mode.isJob && replicas != 0 }
+  package var ports: [PortConfig] { spec.endpoint?.ports ?? [] }
+  package var mountsDockerSocket: Bool { mounts.contains { $0.source.hasSuffix("/docker.sock") } }
+  /// The entrypoint followed by the command, without the markers of hidden values.
+  package var arguments: [String] { (container.command + container.args).map { HiddenValue($0)?.kept ?? $0 } }
+  package var variables: [(key: String, value: String)] {
+    container.env.map { variable in
+      let name = variable.prefix { $0 != "=" }
+      let kept = (HiddenValue(variable)?.kept ?? variable).dropFirst(name.count + 1)
+      // A variable whose whole value is hidden is still set.
+      return (String(name), String(kept.isEmpty ? variable.dropFirst(name.count + 1) : kept))
+    }
+  }
+  /// The labels of the service, as opposed to those of its containers.
+  package var labels: [(key: String, value: String)] { spec.annotations.labels.map { ($0.key, $0.value) } }
+  var containerLabels: [(key: String, value: String)] { container.labels.map { ($0.key, $0.value) } }
+
+  var disablesHealthCheck: Bool { container.healthcheck?.test.first == "NONE" }
+
+  /// How long a new task may fail its health check before it is replaced; nil if the spec defines no check.
+  package var healthCheckTolerance: Duration? {
+    guard let check = container.healthcheck, check.test.first != "NONE" else { return nil }
+    let interval = check.interval > .zero ? min(check.interval, .hours(24)) : .seconds(30)
+    let retries = check.retries > 0 ? min(check.retries, 1_000) : 3
+    return min(max(check.startPeriod, .zero), .hours(24)) + interval * retries
+  }
+
+  package func sharesNetwork(with other: StackService) -> Bool {
+    spec.joinedNetworks.contains { own in
+      own.target != "host" && other.spec.joinedNetworks.contains { $0.target == own.target }
+    }
+  }
+
+  /// Returns the first argument, or variable as `NAME=value`, that matches one of the patterns.
+  func firstSetting(matching patterns: [String]) -> String? {
+    let settings = arguments + variables.map { "\($0.key)=\($0.value)" }
+    return patterns.first { pattern in settings.contains { $0.matches(wildcard: pattern) } }
+  }
+}
+
+extension String {
+  /// Returns whether the whole string matches a pattern in which `*` stands for any text, including slashes.
+  package func matches(wildcard pattern: String) -> Bool {
+    let (text, pattern) = (Array(utf8), Array(pattern.utf8))
+    var (textIndex, patternIndex) = (0, 0)
+    // Where matching resumes if the last star must take one more byte.
+    var retry: (textIndex: Int, patternIndex: Int)?
+    while textIndex < text.count {
+      if patternIndex < pattern.count, pattern[patternIndex] == UInt8(ascii: "*") {
+        patternIndex += 1
+        retry = (textIndex + 1, patternIndex)
+      } else if patternIndex < pattern.count, pattern[patternIndex] == text[textIndex] {
+        textIndex += 1
+        patternIndex += 1
+      } else if let next = retry {
+        (textIndex, patternIndex) = next
+        retry?.textIndex += 1
+      } else {
+        return false
+      }
+    }
+    return pattern[patternIndex...].allSatisfy { $0 == UInt8(ascii: "*") }
+  }
+
+  /// Returns whether this absolute path is the folder or lies below it.
+  package func isWithin(folder: String) -> Bool { self == folder || hasPrefix(folder == "/" ? folder : folder + "/") }
+}

@@ -1,0 +1,141 @@
+import Applications
+import Capture
+import EngineTypes
+import LabFiles
+import SimBase
+import SwarmModel
+import World
+import YAML
+
+/// The settings of an experiment from flags or a YAML file, before any stack is read. Each variant has its own spec.
+package struct ExperimentSpec: Sendable {
+  package struct Stack: Sendable {
+    package var name: String
+    package var files: [String]
+
+    package init(name: String, files: [String]) {
+      self.name = name
+      self.files = files
+    }
+  }
+
+  /// A label for the nodes whose names match a pattern.
+  package struct NodeLabel: Sendable {
+    package let nodes: String
+    package let key: String
+    package let value: String
+    /// The flag, or the file and line, that set the label. Used in error messages.
+    package let origin: String
+
+    package init(nodes: String, key: String, value: String, origin: String) {
+      self.nodes = nodes
+      self.key = key
+      self.value = value
+      self.origin = origin
+    }
+  }
+
+  /// The variant's name; empty if the experiment has no variants.
+  package var variant: String = ""
+  package var managers: Int = 3
+  package var workers: Int = 3
+  /// Whether the experiment's file sets `managers` or `workers`.
+  var hasNodeCounts: Bool = false
+  /// The size, architecture and Docker version of the nodes. A later setting overrides an earlier one.
+  package var machines: [MachineSetting] = []
+  package var labels: [NodeLabel] = []
+  package var stacks: [Stack] = []
+  /// The name that the user gave the first stack. Without one, it is `s`, or the captured stack that its files describe.
+  package var stackName: String?
+  /// The swarm from which the experiment starts, in place of new nodes. `stacks` are deployed on top of it.
+  package var captured: CapturedSwarm?
+  /// The file that `captured` was read from.
+  package var capturedFile: String?
+  /// The specs that a scenario will send. Their images and bind sources are supplied.
+  package var plannedServices: [ServiceSpec] = []
+  /// The images that the captured swarm's registries are known to lack.
+  package var missingImages: [String] = []
+  /// Variables for the stack files. They take precedence over the environment.
+  package var variables: SortedMap<String, String> = [:]
+  package var personas: String?
+  /// The file that `swarmlab images lock` wrote.
+  package var imageLock: String?
+  /// How long containers take to start, by image name. The empty key gives the default for images that the simulator
+  /// does not model individually.
+  package var startups: SortedMap<String, Duration> = [:]
+  package var rate: Int = 10
+  package var timeout: Duration = .seconds(1)
+  /// The probes to run. If empty, every published port is probed.
+  package var probes: [AvailabilityProbe] = []
+  /// The scenarios to run. If empty, the standard set is used.
+  package var scenarios: [FaultScenario] = []
+  /// The stack files that the standard rolling-update scenario deploys. If there are none, the scenario forces an
+  /// update of the deployed stack.
+  package var updateFiles: [String] = []
+  /// How long to observe a scenario that does not set its own duration. If nil, the scenario is observed until the
+  /// swarm is stable again.
+  package var window: Duration?
+  package var thresholds: AvailabilityThresholds = AvailabilityThresholds()
+  package var seeds: Int?
+  /// The user's corrections to the inferred description of the application.
+  package var corrections: [ServiceDescriptionOverride] = []
+  /// The services that the experiment neither monitors nor probes, named as the user wrote them.
+  var ignoredServices: [String] = []
+  /// The override file of each stack, which holds the changes of the remedy that is being tested.
+  var overrides: SortedMap<String, ComposeOverrideFile> = [:]
+
+  package static let managerCounts: ClosedRange<Int> = 1...9
+  package static let workerCounts: ClosedRange<Int> = 0...140
+  package static let seedCounts: ClosedRange<Int> = 1...100_000
+  package static let rates: ClosedRange<Int> = 1...200
+  package static let maxDuration: Duration = YAMLField.maxDuration
+
+  package init() {}
+
+  /// The stack that the standard rolling update deploys; nil for a forced update.
+  var updateStack: Stack? {
+    updateFiles.isEmpty ? nil : Stack(name: stacks.first?.name ?? stackName ?? "s", files: updateFiles)
+  }
+
+  /// The stacks that the scenarios' update steps deploy after the initial deployment.
+  var laterStacks: [Stack] {
+    let named = scenarios.flatMap(\.steps).compactMap { if case .update(let stack) = $0.action { stack } else { nil } }
+    return named + [updateStack].compactMap { $0 }
+  }
+}
+
+/// A stream of requests to a published port at a fixed rate, used to measure availability.
+package struct AvailabilityProbe: Sendable {
+  package var port: UInt16
+  package var path: String = "/"
+  package var hostHeader: String?
+  /// Whether the probe only opens TCP connections instead of sending HTTP requests. Nil until a test has shown whether
+  /// the port speaks HTTP.
+  package var onlyConnects: Bool?
+  /// Whether a 3xx or 4xx response counts as a lost request. This is used behind a reverse proxy, where such a response
+  /// comes from the proxy and not from the service.
+  package var needsSuccess: Bool = false
+  /// Whether requests are sent over TLS. A test before the first fault decides this, if the programs are real.
+  package var usesTLS: Bool = false
+  package var rate: Int
+  package var timeout: Duration
+  /// The service that publishes the port.
+  package var service: String = ""
+  /// The service that finally receives the requests, if the published port belongs to a reverse proxy.
+  package var routedTo: String?
+  /// Whether the port is published in host mode, and so is open only on nodes that run a task of the service.
+  package var isHostMode: Bool = false
+  /// The port in the container to which `port` leads.
+  package var targetPort: UInt16 = 0
+  /// The file and line that name the probe; empty if it was inferred.
+  package var origin: String = ""
+  /// The reason why this probe was added automatically.
+  package var evidence: String = ""
+
+  package var name: String { "\(hostHeader ?? service):\(port)\(path == "/" ? "" : path)" }
+  /// The name of the probed port or route in report sentences, such as `shop.example.com/api` or `port 8080`.
+  package var displayName: String {
+    (hostHeader ?? "port \(port)") + (path == "/" ? "" : (hostHeader == nil ? " at " : "") + path)
+  }
+  package var interval: Duration { .nanoseconds(1_000_000_000 / Int64(rate)) }
+}

@@ -1,0 +1,72 @@
+import Applications
+import SimBase
+import SimServers
+
+/// Derives the behaviour of the simulated containers from what is known about the application's services.
+extension ExperimentPlan {
+  /// Returns the services without which a probe's requests fail.
+  package func requiredServices(of probe: AvailabilityProbe) -> [String] {
+    guard let backend = probe.routedTo else { return application.requiredServices(of: probe.service) }
+    return [probe.service] + application.requiredServices(of: backend)
+  }
+
+  /// Returns whether users depend on a probe's entry point, so that thresholds apply to it.
+  package func isCritical(_ probe: AvailabilityProbe) -> Bool {
+    !probe.origin.isEmpty && probe.routedTo == nil || application[probe.routedTo ?? probe.service].isCritical
+  }
+
+  /// Returns how long a service's server takes to listen.
+  package func startupDuration(of service: String) -> Duration {
+    let image = application.facts[service]?.service.image
+    return application[service].startup ?? images.standIns.first { $0.image == image }?.startup ?? .zero
+  }
+
+  static func standInBehaviors(for application: ApplicationDescription, probes: [AvailabilityProbe])
+    -> SortedMap<String, StandInBehavior>
+  {
+    /// Returns a simulated container's dependency on a service. If the service belongs to a clustered data store, any
+    /// member of that store satisfies the dependency.
+    func standInDependency(on service: String) -> StandInBehavior.RequiredService {
+      let members = application[service].members
+      return StandInBehavior.RequiredService(hosts: members.isEmpty ? [service] : members)
+    }
+    var behaviors = SortedMap<String, StandInBehavior>()
+    for (name, description) in application.services {
+      var behavior = StandInBehavior(needs: description.needs.map(standInDependency), startup: description.startup)
+      if description.quorum > 1 {
+        behavior.needs.append(.init(hosts: description.members.map { "tasks." + $0 }, quorum: description.quorum))
+      }
+      for probe in probes where probe.service == name {
+        guard let backend = probe.routedTo else { continue }
+        let route = StandInBehavior.ProxyDependencyRoute(
+          host: probe.hostHeader, path: probe.path, need: standInDependency(on: backend))
+        if !behavior.routes.contains(route) { behavior.routes.append(route) }
+      }
+      behaviors[name] = behavior
+    }
+    return behaviors
+  }
+
+  /// Report lines that state what the experiment assumes about the application: required dependencies, failover of
+  /// clustered data stores, and non-critical services.
+  var applicationAssumptions: [String] {
+    var lines: [String] = []
+    for (name, description) in application.services where name != suppliedProxy?.serviceName {
+      let needs = description.dependencies.filter(\.isNeeded).map { "\($0.service) (\($0.evidence))" }
+      if !needs.isEmpty { lines.append("\(name) needs \(needs.joined(separator: " and "))") }
+      if description.members.first == name {
+        lines.append(
+          "\(description.members.joined(separator: ", ")): one store that fails over at once while \(description.quorum) of its "
+            + "members \(description.quorum == 1 ? "runs" : "run")")
+      }
+    }
+    let optional = application.services.filter { !$0.value.isCritical }.map(\.key)
+    if !optional.isEmpty {
+      lines.append("users do not depend on \(optional.joined(separator: ", ")), so no threshold applies")
+    }
+    if suppliedProxy != nil {
+      lines.append("the stack has Traefik labels and no Traefik, so one runs on every manager")
+    }
+    return lines
+  }
+}

@@ -1,0 +1,207 @@
+import Applications
+import DockerCLI
+import EngineTypes
+import Personas
+import SimBase
+import SwarmModel
+import World
+
+/// An experiment that is ready to run. Its stacks have been parsed and analysed, and the nodes and other resources that
+/// they need have been planned. A run depends only on this plan and its seed.
+package struct ExperimentPlan: Sendable {
+  package let spec: ExperimentSpec
+  package let cluster: ExperimentNodePlan
+  package let images: StandInImagePlan
+  package private(set) var scenarios: [FaultScenario] = []
+  /// Whether the experiment runs on real engines, with real images.
+  package let isReal: Bool
+  /// The captured swarm from which runs start; nil if they start from new nodes.
+  package let restore: RestorePlan?
+  /// The images, programs and outside servers of the simulated cluster.
+  package private(set) var catalog: ImagePersonaCatalog
+  package let application: ApplicationDescription
+  package let supplies: StackPrerequisites
+  package let suppliedProxy: GeneratedTraefikStack?
+  /// The names of the services that are watched: the user's long-running ones, unless they are ignored.
+  package let services: [String]
+  package let probes: [AvailabilityProbe]
+  package let probesByName: [String: AvailabilityProbe]
+  package private(set) var assumptions: [String] = []
+  /// The lines of the report's "Not covered" section.
+  package private(set) var gaps: [String] = []
+  /// A report line for each published port or proxy route that is not probed. If there are any, an experiment that has
+  /// thresholds cannot pass.
+  package let unmeasured: [String]
+  /// Says that the image lock does not fit the images in use; nil if it does, or there is none.
+  package let staleLockMessage: String?
+  /// The Compose file version of each stack.
+  private let versions: SortedMap<String, String>
+  private let files: RecordedExperimentInput
+  private let substitutes: SortedMap<String, [UInt8]>
+  private let generatedFiles: SortedMap<String, [String]>
+
+  package init(_ spec: ExperimentSpec, _ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError) {
+    if spec.captured == nil, spec.stacks.allSatisfy(\.files.isEmpty) {
+      throw .badInput("there is no stack: add -c stack.yml, or `stacks:` to the experiment's file.")
+    }
+    var spec = spec
+    let restore = try spec.captured.map { swarm throws(ExperimentError) in
+      try RestorePlan(swarm, providingConfigsTo: input)
+    }
+    let stackNotes = try restore?.complete(&spec, reading: input) ?? []
+    self.restore = restore
+    self.spec = spec
+    self.isReal = isReal
+    let host = ExperimentDockerCLIEnvironment(input, variables: spec.variables)
+    for (stack, file) in spec.overrides { host.addGeneratedFile(file.text, toStack: stack) }
+    var deployed: [LoadedStack] = []
+    var later: [LoadedStack] = []
+    for stack in spec.stacks { deployed.append(try LoadedStack(stack, in: host, reading: input)) }
+    for stack in spec.laterStacks { later.append(try LoadedStack(stack, in: host, reading: input)) }
+    versions = SortedMap(deployed.map { ($0.definition.name, $0.definition.version) })
+
+    let written = deployed.flatMap(\.services)
+    let own =
+      written + (restore?.stackServices ?? []).filter { service in !written.contains { $0.name == service.name } }
+    let noFiles = ExperimentInputReader(RecordedExperimentInput())
+    let readImages = try ReadImages(lockFile: spec.imageLock, captured: spec.captured, reading: input)
+    var facts = own.filter(\.keepsRunning).map {
+      var cataloged = CatalogedService($0, reading: $0.isCaptured ? noFiles : input)
+      cataloged.imageFacts = readImages.facts(ofImage: $0.image, builtBy: cataloged.builtImage)
+      return cataloged
+    }
+    suppliedProxy =
+      isReal || restore != nil || facts.contains(where: \.isTraefik)
+      ? nil : GeneratedTraefikStack(for: own.filter(\.keepsRunning))
+    if let suppliedProxy { facts += try suppliedProxy.loadProxyServices(in: host, reading: input) }
+    let plannedServices = spec.plannedServices.map { StackService($0, folder: ExperimentInputReader.capturedFolder) }
+    let all = own + later.flatMap(\.services) + plannedServices
+    let managerServices = facts.filter(\.needsManager).map(\.service.name)
+    let cluster =
+      if let restore { try ExperimentNodePlan(spec, captured: restore.nodes, services: all) } else {
+        try ExperimentNodePlan(spec, services: all, managerServices: managerServices, supplies: !isReal)
+      }
+    let application = try ApplicationDescription(
+      of: facts, corrections: spec.corrections, ignoring: spec.ignoredServices,
+      hasStatedStartup: spec.mayOverrideStartupTime, taskCount: cluster.taskCount, reading: input)
+    self.cluster = cluster
+    self.application = application
+    services = own.filter { $0.keepsRunning && !application.ignored.contains($0.name) }.map(\.name).sorted()
+    if services.isEmpty, restore == nil {
+      throw .cannotTell("\(spec.stacks[0].files[0]) has no service that keeps running.")
+    }
+
+    let entryPoints = try EntryPointProbePlan(of: application, spec: spec)
+    probes = entryPoints.probes
+    probesByName = Dictionary(entryPoints.probes.map { ($0.name, $0) }) { first, _ in first }
+    unmeasured = entryPoints.unmeasured
+    supplies = StackPrerequisites(
+      for: deployed + later, input, reachesNodes: !isReal, captured: spec.captured,
+      capturedServices: (restore?.stackServices ?? []) + plannedServices)
+    images = try StandInImagePlan(
+      spec, images: isReal ? [] : all.map(\.image), facts: readImages.facts(including: facts), application: application,
+      standIns: Self.standInBehaviors(for: application, probes: probes), outsideServers: supplies.servers, input)
+    catalog = images.catalog
+    catalog.captured = restore?.environment(
+      laterImages: all.map(\.image) + plannedServices.map(\.container.image), missingImages: spec.missingImages)
+    let pluginNotes =
+      isReal || restore != nil ? [] : deployed.flatMap { Self.replacePluginVolumesWithLocal(of: $0, in: host) }
+    files = input.recorded
+    staleLockMessage = readImages.stalenessMessage(
+      forImages: (own + later.flatMap(\.services)).map(\.image) + plannedServices.map(\.container.image))
+    substitutes = host.substitutes
+    generatedFiles = host.generatedFiles
+
+    let unset = Set((deployed + later).flatMap(\.unsetVariables)).sorted()
+    assumptions = stackNotes + applicationAssumptions + cluster.assumptions + supplies.assumptions + pluginNotes
+    assumptions += host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" } + images.assumptions
+    assumptions += facts.compactMap(\.healthCheckAssumption)
+    assumptions += unset.map { "the variable \($0) is not set, so it has its default or is empty" }
+    gaps = own.filter { !$0.keepsRunning }.map { "\($0.name) is a job or has no replicas, and is not watched" }
+    gaps += application.ignored.map { "\($0) is ignored" } + entryPoints.gaps
+    if let staleLockMessage { gaps.insert(staleLockMessage, at: 0) }
+    gaps += facts.compactMap { fact in fact.known.note.map { "\(fact.service.name): \($0.dropLast())" } }
+    try chooseScenarios()
+  }
+
+  /// The settings with which the swarm is initialised, as fields of `POST /swarm/init`.
+  package var initSettings: [JSON.Field] { restore?.initSettings ?? [] }
+
+  /// Returns the scenario's title in reports, which includes the variant's name.
+  package func title(of scenario: FaultScenario) -> String {
+    spec.variant.isEmpty ? scenario.name : "\(spec.variant): \(scenario.name)"
+  }
+
+  package func makeCLIHost(on engine: any EngineClient) -> ExperimentDockerCLIEnvironment {
+    let host = ExperimentDockerCLIEnvironment(
+      ExperimentInputReader(files), variables: spec.variables, substitutes: substitutes, engine: engine)
+    host.generatedFiles = generatedFiles
+    return host
+  }
+
+  package func emptyOverrideFile(forStack name: String) -> ComposeOverrideFile {
+    ComposeOverrideFile(version: versions[name] ?? "3")
+  }
+
+  /// Returns a copy of this plan that runs the given scenarios. The changes are applied to its stacks.
+  package func applying(_ changes: [(service: String, change: ServiceOverride)], scenarios: [FaultScenario])
+    throws(ExperimentError)
+    -> ExperimentPlan
+  {
+    var changed = spec
+    // The nodes keep their labels. Otherwise a second replica would get a guessed label on a second node.
+    changed.labels =
+      restore != nil
+      ? spec.labels
+      : cluster.nodes.flatMap { node in
+        node.labels.map { ExperimentSpec.NodeLabel(nodes: node.name, key: $0.key, value: $0.value, origin: "--label") }
+      }
+    for (name, change) in changes {
+      guard let service = application.facts[name]?.service else { continue }
+      changed.overrides[service.stackName, default: emptyOverrideFile(forStack: service.stackName)]
+        .add(change, toService: service.shortName)
+      changed.labels += restore?.labels(pinning: service.name, by: change) ?? []
+    }
+    var plan = try ExperimentPlan(changed, ExperimentInputReader(files))
+    plan.scenarios = scenarios
+    return plan
+  }
+
+  /// Deploys a stack's plugin volumes as local ones, since a lab has no plugins. Returns a report line for each.
+  private static func replacePluginVolumesWithLocal(of stack: LoadedStack, in host: ExperimentDockerCLIEnvironment)
+    -> [String]
+  {
+    let keys = stack.pluginVolumeKeys
+    if keys.isEmpty { return [] }
+    var file = ComposeOverrideFile(version: stack.definition.version)
+    file.add(["volumes": .object(keys.map { .init($0, ["driver": "local"]) })])
+    host.addGeneratedFile(file.text, toStack: stack.definition.name)
+    return keys.map { "the plugin of volume \($0) gives every node its data, at once" }
+  }
+
+  private mutating func chooseScenarios() throws(ExperimentError) {
+    scenarios = spec.scenarios.isEmpty ? standardScenarios : spec.scenarios
+    if spec.scenarios.isEmpty, cluster.zoneKeys.isEmpty {
+      gaps.append("no zone is lost, as the nodes have none: add --label 'worker1,manager1:zone=a' and so on")
+    }
+    if spec.scenarios.isEmpty, restore?.isAutolocked == true {
+      gaps.append(
+        "the nodes are not rebooted in turn, as the swarm is autolocked and each manager would wait for its key")
+    }
+    for step in scenarios.flatMap(\.steps) {
+      guard case .below(let name, _)? = step.trigger, !services.contains(name) else { continue }
+      throw .badInput(
+        "\(step.origin ?? ""): there is no service \(name); there are \(services.joined(separator: ", ")).")
+    }
+    if spec.updateStack != nil, !spec.scenarios.isEmpty { scenarios.append(rollingUpdate) }
+  }
+}
+
+extension ExperimentSpec {
+  /// Returns whether `--startup` or `--personas` may set a service's start-up time, so that no estimate is needed.
+  fileprivate func mayOverrideStartupTime(for facts: CatalogedService) -> Bool {
+    guard let reference = try? ImageReference(facts.service.image) else { return false }
+    return personas != nil
+      || ["", facts.service.image, reference.familiarName, reference.lastComponent].contains(where: startups.contains)
+  }
+}

@@ -1,0 +1,71 @@
+import Applications
+import DockerCLI
+import EngineAPI
+import EngineTypes
+import SimBase
+import SwarmModel
+
+/// A stack whose files have been read and merged, as `docker stack deploy` would.
+struct LoadedStack: Sendable {
+  let definition: MergedStackDefinition
+  /// The folder of the stack's first file.
+  let folder: String
+  /// The variables that the files use and that are not set.
+  let unsetVariables: [String]
+  let services: [StackService]
+
+  init(_ stack: ExperimentSpec.Stack, in host: ExperimentDockerCLIEnvironment, reading input: ExperimentInputReader)
+    throws(ExperimentError)
+  {
+    var texts: [(path: String, text: String)] = []
+    for path in stack.files { texts.append((path, try input.readUnicodeText(path))) }
+    guard let firstFile = host.composeFilePaths(of: stack).first else {
+      throw .badInput("the stack \(stack.name) has no file.")
+    }
+    for (path, text) in texts { host.substitutes[input.absolutePath(path)] = Array(text.utf8) }
+    folder = input.absolutePath(firstFile + "/..")
+    do throws(CLIError) {
+      let definition = try MergedStackDefinition(stack.name, files: host.composeFilePaths(of: stack), in: host)
+      for object in definition.secrets.values + definition.configs.values {
+        if let path = object["file"].string { _ = try host.readFileOrThrowCLIError(at: path, as: .data) }
+      }
+      self.definition = definition
+    } catch {
+      throw .badInput(
+        StackErrorFormatter(errorMessage: error.message, files: texts, unsetVariables: host.unsetVariables).message)
+    }
+    services = Self.services(of: definition, folder: folder)
+    let locator = StackErrorFormatter(errorMessage: "", files: texts, unsetVariables: [])
+    unsetVariables = host.unsetVariables.filter { locator.sourceLocation(ofVariable: $0) != nil }
+  }
+
+  private static func services(of stack: MergedStackDefinition, folder: String) -> [StackService] {
+    func files(of objects: SortedMap<String, JSON>) -> [String: String] {
+      Dictionary(uniqueKeysWithValues: objects.map { ($0.key, $0.value["file"].string) }).compactMapValues { $0 }
+    }
+    return stack.services.map { entry, json in
+      var spec = ServiceSpec(examining: json)
+      spec.annotations.labels[StackService.stackLabel] = stack.name
+      // Docker sorts the ports. Probes keep the order of the file.
+      let written = (entry["ports"].array ?? []).map { $0["published"].int ?? 0 }
+      spec.endpoint?.ports.sort {
+        written.firstIndex(of: Int64($0.publishedPort)) ?? 0 < written.firstIndex(of: Int64($1.publishedPort)) ?? 0
+      }
+      let ownNetworks = spec.joinedNetworks.map(\.target).filter { stack.networks[$0]?["external"].bool != true }
+      var service = StackService(
+        spec, folder: folder, ownNetworks: ownNetworks, configFiles: files(of: stack.configs),
+        secretFiles: files(of: stack.secrets))
+      service.dependsOn = entry["depends_on"].strings.map { "\(stack.name)_\($0)" }
+      service.build = StackService.Build(ofService: entry)
+      return service
+    }
+  }
+
+  /// The keys of the volumes that need a volume plugin.
+  var pluginVolumeKeys: [String] {
+    definition.keys(inSection: "volumes").filter { key in
+      let volume = definition.volumes[definition.fullName(ofKey: key, inSection: "volumes")]
+      return !["", "local"].contains(volume?["driver"].string ?? "")
+    }
+  }
+}

@@ -1,0 +1,118 @@
+import Applications
+import EngineTypes
+import ExperimentPlanning
+import Scenarios
+import SimBase
+import World
+
+/// The result of testing a suggested fix. The fix is applied to a copy of the stack, and the scenario that revealed the
+/// problem runs again.
+package enum RemedyTrial {
+  /// The remedy reduced the harm to users. `withSecondReplica` is true if a second replica was added along with the
+  /// remedy.
+  case helped(before: UserFacingImpact, after: UserFacingImpact, withSecondReplica: Bool)
+  case didNotHelp(reason: String)
+  case notTried(reason: String)
+  /// The remedy adds a replica with data of its own. A trial would take that replica's answers for good ones.
+  case splitsData
+
+  /// The maximum number of seeds on which a remedy is tested. The seeds on which the problem did the most harm are
+  /// chosen.
+  static let seedLimit: Int = 3
+
+  /// A trial that is ready to be simulated.
+  struct Setup {
+    let finding: ExperimentFinding
+    let original: ExperimentPlan
+    /// The plan with the remedy applied, whose only scenario is the one to repeat.
+    let changed: ExperimentPlan
+    /// The original runs that are repeated.
+    let runs: [ScenarioResult]
+
+    /// Applies a finding's suggested stack change. `runs` are the runs of `scenario` in which the finding occurred,
+    /// worst first. Throws if Docker refuses the changed stack.
+    init(of finding: ExperimentFinding, in plan: ExperimentPlan, scenario: FaultScenario, runs: [ScenarioResult])
+      throws(ExperimentError)
+    {
+      let retried = finding.change.movesTasks ? scenario.targetingNode(ofService: finding.service) : scenario
+      self.finding = finding
+      original = plan
+      changed = try plan.applyingRemedies(of: [finding], scenarios: [retried])
+      self.runs = Array(runs.prefix(RemedyTrial.seedLimit))
+    }
+
+    var seededPlans: [SeededPlan] { runs.map { SeededPlan(changed, seed: $0.seed) } }
+  }
+
+  /// Decides whether a remedy helped, given the results of the setup's `seededPlans`.
+  init(_ setup: Setup, results trials: [ScenarioResult]) {
+    let finding = setup.finding
+    let runs = setup.runs
+    if let reason = trials.lazy.compactMap(\.inconclusiveReason).first {
+      self = .didNotHelp(reason: String(reason.prefix { $0 != "\n" }))
+      return
+    }
+    let before = runs.map { setup.original.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
+    let after = trials.map { setup.changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
+    let knownKinds = Set(runs.flatMap(\.findings).filter { $0.service == finding.service }.map(\.kind))
+    let remaining = trials.flatMap(\.findings).first {
+      $0.service == finding.service && ($0.kind == finding.kind || $0.breach != nil && !knownKinds.contains($0.kind))
+    }
+    if let remaining {
+      self = .didNotHelp(reason: remaining.evidence)
+    } else if Self.isImprovement(from: before, to: after, for: finding) {
+      let addsReplica = finding.kind != .singleReplica && finding.change.addsReplica
+      self = .helped(before: before, after: after, withSecondReplica: addsReplica)
+    } else {
+      self = .didNotHelp(reason: "\(before.shortText) before, and \(after.shortText) after.")
+    }
+  }
+
+  private static func isImprovement(
+    from before: UserFacingImpact, to after: UserFacingImpact, for finding: ExperimentFinding
+  ) -> Bool {
+    if after < before { return true }
+    if after.losesData && !before.losesData || after.isEndless && !before.isEndless { return false }
+    return switch finding.kind {
+    // These findings do their harm without an outage, so it is enough that they are gone.
+    case .updateStuck, .severalWriters, .notRestarted: true
+    case .earlyTraffic: after.outage <= before.outage
+    default: false
+    }
+  }
+
+  var hasHelped: Bool { if case .helped = self { true } else { false } }
+
+  /// Whether the override file mentions the remedy, if only as a comment.
+  var belongsInOverrideFile: Bool { if case .splitsData = self { true } else { hasHelped } }
+
+  package var text: String {
+    switch self {
+    case .helped(let before, let after, _) where before.losesData && !after.losesData:
+      "Tried: the data is kept, and the outage lasts \(after.isEndless ? "until the node returns" : "\(after.outage.tenths) s")."
+    case .helped(let before, let after, let withSecondReplica):
+      "Tried\(withSecondReplica ? " with a second replica" : ""): \(after < before ? "" : "the finding is gone, with ")"
+        + "\(before.shortText) before, \(after.shortText) after."
+    case .didNotHelp(let reason): "The usual remedy did not help in a trial: \(reason)"
+    case .notTried(let reason): "Not tried: \(reason)"
+    case .splitsData: "Not tried: as the stack is, a second replica would not have the data of the first."
+    }
+  }
+}
+
+extension FaultScenario {
+  /// Returns a copy of a single-node scenario that instead targets the node that runs the service's first task. Other
+  /// scenarios are returned unchanged.
+  fileprivate func targetingNode(ofService service: String) -> FaultScenario {
+    guard namesOneNode, var step = steps.first else { return self }
+    let selector = "node-of(\(service).1)"
+    switch step.action {
+    case .fault(var arguments):
+      arguments[1] = selector
+      step.action = .fault(arguments)
+    case .drain: step.action = .drain(selector)
+    default: return self
+    }
+    return FaultScenario(name: name, steps: [step], window: window)
+  }
+}

@@ -1,0 +1,124 @@
+import Applications
+import ClusterControl
+import EngineTypes
+import Scenarios
+import SimBase
+import Timeline
+import World
+
+/// What a planned command does to the swarm, gathered over all seeds.
+package struct DryRunSummary {
+  let command: String
+  package let source: String
+  /// Whether the runs used copies of a lab, so that nothing had to be assumed.
+  package let isLab: Bool
+  package let runs: [SwarmChanges]
+  package var manualChanges: [ManualChange] = []
+  package var images: [ImageCheck] = []
+  /// What the plan cannot know about this command.
+  package var caveats: [String] = []
+  /// What the copies could not take over from the capture.
+  package var copyDifferences: [String] = []
+
+  package init(command: String, source: String, isLab: Bool, runs: [SwarmChanges], images: [ImageCheck]) {
+    self.command = command
+    self.source = source
+    self.isLab = isLab
+    self.runs = runs
+    self.images = images
+  }
+
+  var commandError: String? { runs.lazy.compactMap(\.commandError).first }
+  package var objects: [ObjectChange] { tally(\.objects).map(\.value) }
+  private var taskGroups: [TaskChangeGroup] { TaskChangeGroup.groups(of: runs.map(\.tasks)) }
+  private var changesNothing: Bool { runs.allSatisfy { $0.objects.isEmpty && $0.tasks.isEmpty && $0.problems.isEmpty } }
+  private var problems: [String] { lines(\.problems.values) { $0 }.sorted() }
+
+  /// The seconds until the swarm has settled; nil if it does not in some run.
+  private var duration: Percentiles? {
+    let durations = runs.compactMap(\.duration?.inSeconds)
+    return durations.count == runs.count && !runs.isEmpty ? Percentiles(durations) : nil
+  }
+
+  /// Returns the words that mark something as chance, or nothing if it happens in every run.
+  static func chanceNote(_ count: Int, of total: Int) -> String {
+    count == total ? "" : " (by chance: \(count) of \(total) seeds)"
+  }
+
+  /// Returns the distinct values of all runs, each with the number of runs that have it.
+  private func tally<Value: Hashable>(_ values: (SwarmChanges) -> [Value]) -> [(value: Value, runs: Int)] {
+    var counts: [Value: Int] = [:]
+    for value in runs.flatMap({ Set(values($0)) }) { counts[value, default: 0] += 1 }
+    return runs.flatMap(values).compactMap { value in counts.removeValue(forKey: value).map { (value, $0) } }
+  }
+
+  private func lines<Value: Hashable>(_ values: (SwarmChanges) -> [Value], text: (Value) -> String) -> [String] {
+    tally(values).map { text($0.value) + Self.chanceNote($0.runs, of: runs.count) }
+  }
+
+  /// The answer in a few lines, the worst news first.
+  var overview: [String] {
+    if runs.isEmpty { return [] }
+    var lines: [String] = []
+    if let commandError {
+      let chance = Self.chanceNote(runs.count { $0.commandError != nil }, of: runs.count)
+      lines.append("The command fails\(changesNothing ? "" : " part of the way")\(chance): \(commandError)")
+    }
+    if changesNothing { return lines + ["Nothing changes in the swarm's specs or tasks."] }
+    let removed = objects.filter { $0.kind == "service" && $0.action == .removed }.map(\.name)
+    if !removed.isEmpty {
+      lines.append("It removes \(formatCount(removed.count, noun: "service")): \(removed.englishList).")
+    }
+    lines += problems.map { $0 + "." }
+    let unconfirmed = images.filter { $0.status == .unknown }.map(\.image)
+    if !unconfirmed.isEmpty {
+      lines.append("The manager cannot confirm that \(unconfirmed.englishList) can be pulled.")
+    }
+    let totals = TaskChange.Kind.allCases.compactMap { kind -> String? in
+      let counts = runs.map { run in run.tasks.count { $0.kind == kind } }
+      return counts.max() == 0 ? nil : "\(TaskChangeGroup.countText(counts)) \(kind.verb(isPlural: counts.max() != 1))"
+    }
+    if totals.isEmpty { return lines + ["No task changes."] }
+    let unsettled =
+      problems.isEmpty
+      ? "The swarm has not settled when the run ends; --for 1h watches longer." : "The swarm does not converge."
+    return lines + ["\(totals.englishList). " + (duration.map { "It takes \($0.rangeText) s." } ?? unsettled)]
+  }
+
+  var imageAdvice: String {
+    isLab
+      ? "The images are those of the lab."
+      : "No real program ran, so times are estimates. --startup IMAGE=20s sets a start-up time."
+  }
+
+  var lists: [(title: String, lines: [String])] {
+    [
+      ("Specs", lines(\.objects, text: \.text)),
+      ("Probably changed by hand, and undone by the file", manualChanges.map(\.text)),
+      ("New images", images.map(\.text)), ("Tasks", taskGroups.map(\.text)),
+      ("Data left behind", lines(\.dataLeftBehind, text: \.text).sorted()),
+    ]
+  }
+
+  package var json: JSON {
+    let data = tally(\.dataLeftBehind).map { entry, count -> JSON in
+      [
+        "service": .string(entry.service), "node": .string(entry.node),
+        "location": entry.location.map(JSON.string) ?? .null, "runs": .int(Int64(count)),
+        "certain": .bool(count == runs.count),
+      ]
+    }
+    return [
+      "command": .string(command), "source": .string(source), "error": commandError.map(JSON.string) ?? .null,
+      "changesNothing": runs.isEmpty ? .null : .bool(changesNothing), "problems": .stringArray(problems),
+      "specs": .array(objects.map(\.json)), "manualChanges": .array(manualChanges.map(\.json)),
+      "newImages": .array(images.map(\.json)), "tasks": .array(taskGroups.map(\.json)), "dataLeftBehind": .array(data),
+      "durationSeconds": duration?.json ?? .null, "caveats": .stringArray(caveats),
+    ]
+  }
+}
+
+extension Percentiles {
+  /// The range in tenths, such as `2.0 to 3.5`, or one number if its ends are equal.
+  var rangeText: String { min.tenths == max.tenths ? max.tenths : "\(min.tenths) to \(max.tenths)" }
+}

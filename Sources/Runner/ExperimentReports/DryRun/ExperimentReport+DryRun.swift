@@ -1,0 +1,55 @@
+import ExperimentPlanning
+import Scenarios
+import SimBase
+import Timeline
+import World
+
+/// The parts of a report that only a dry run has. Such a report has one scenario.
+extension ExperimentReport {
+  func lists(of dryRun: DryRunSummary) -> [(title: String, lines: [String])] {
+    if dryRun.runs.isEmpty { return [] }
+    return (dryRun.lists + [("Outages", outageLines), ("Not known", dryRun.caveats)]).filter { !$0.lines.isEmpty }
+  }
+
+  /// A line for each entry point and service that is down at some time, and one for the other entry points.
+  private var outageLines: [String] {
+    let section = sections[0]
+    let affected = (section.ports + section.services).compactMap { row -> String? in
+      let measures = row.samples.map(\.measure).filter { !$0.outages.isEmpty }
+      if measures.isEmpty { return nil }
+      let chance = DryRunSummary.chanceNote(measures.count, of: row.samples.count)
+      if measures.contains(where: \.lostData) {
+        let count = measures.count(where: \.lostData)
+        return "\(row.name) comes back without its data" + DryRunSummary.chanceNote(count, of: row.samples.count)
+      }
+      let subject = row.isPort ? "\(row.name) loses requests" : "\(row.name) is down"
+      if row.unrecoveredRunCount > 0 {
+        return "\(subject), and does not recover"
+          + DryRunSummary.chanceNote(row.unrecoveredRunCount, of: row.samples.count)
+      }
+      let lost = row.isPort ? ", at most \(Int(row.lost.max)) at \(section.plan.spec.rate) a second" : ""
+      return "\(subject) for \(Percentiles(measures.map(\.outages.length.inSeconds)).rangeText) s\(lost)\(chance)"
+    }
+    let unaffected = section.ports.filter { $0.lost.max == 0 }.map(\.name)
+    let closed = closedHostPortLines
+    let rest = "no \(closed.isEmpty ? "" : "other ")request is lost at \(unaffected.englishList)"
+    return affected + closed + (unaffected.isEmpty ? [] : [rest])
+  }
+
+  /// A line for each host-mode port that some node no longer serves. The probes do not see that, as they use one node.
+  private var closedHostPortLines: [String] {
+    let runs = dryRun?.runs ?? []
+    let ports = plans[0].probes.filter { $0.isHostMode && $0.routedTo == nil }
+    return ports.compactMap { probe in
+      let nodesByRun = runs.map { run in
+        let tasks = run.tasks.filter { $0.service == probe.service }
+        let running = tasks.filter { $0.kind != .unplaced && $0.kind != .failing }
+        return Set(tasks.compactMap(\.oldNode)).subtracting(running.compactMap(\.newNode))
+      }
+      let nodes = Set(nodesByRun.joined()).sorted()
+      if nodes.isEmpty { return nil }
+      return "\(probe.name) is a host-mode port, and closes on \(nodes.englishList)"
+        + (Set(nodesByRun).count == 1 ? "" : " (by chance)")
+    }
+  }
+}

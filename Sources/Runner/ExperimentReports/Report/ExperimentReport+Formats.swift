@@ -1,0 +1,152 @@
+import ClusterControl
+import EngineTypes
+import ExperimentPlanning
+import LabFiles
+import OSSupport
+import Scenarios
+import SimBase
+import SimServers
+import World
+
+/// The machine-readable report formats. docs/reference/experiments.md lists the keys.
+extension ExperimentReport {
+  package var json: JSON {
+    let images = plans.flatMap { plan in
+      plan.images.standIns.map { standIn -> JSON in
+        [
+          "variant": .string(plan.spec.variant), "image": .string(standIn.image),
+          "kind": .string(standIn.kind.rawValue),
+          "generic": .bool(standIn.kind == .generic), "startupSeconds": .double(standIn.startup.inSeconds),
+        ]
+      }
+    }
+    let report: JSON = [
+      "verdict": .string(verdict.rawValue), "reasons": .stringArray(conclusion.reasons),
+      "seeds": .int(Int64(seeds.count)),
+      "scenarios": .array(sections.map(\.json)), "findings": .array(weaknesses.map(\.json)),
+      "observations": .array(causes.filter { !$0.finding.kind.isWeakness }.map(\.json)),
+      "summary": .stringArray(openingSentences), "notMeasured": .stringArray(unmeasured),
+      "assumed": .stringArray(assumptions),
+      "images": .array(imageLines.isEmpty ? [] : images), "imageAdvice": .string(imageAdvice),
+      "notCovered": .stringArray(gaps),
+      "engineVersionWarnings": .stringArray(engineVersionWarnings), "realPrograms": realPrograms?.json ?? [],
+    ]
+    return dryRun.map { .object(($0.json.fields ?? []) + (report.fields ?? [])) } ?? report
+  }
+
+  /// The report as CSV, with a line for each probe and service of each run.
+  package var csv: String {
+    var lines = ["scenario,seed,kind,name,outage_seconds,outage_ended,requests,requests_lost,short_seconds,recovered"]
+    for section in sections {
+      for row in section.ports + section.services {
+        for (seed, measure) in row.samples {
+          let own =
+            row.isPort
+            ? [String(measure.requests), String(measure.lost), "", ""]
+            : ["", "", measure.shortages.length.tenths, String(!measure.endsShort)]
+          let shared = [section.title.csvCell, String(seed), row.isPort ? "port" : "service", row.name.csvCell]
+          lines.append(
+            (shared + [measure.outages.length.tenths, String(!measure.endsInOutage)] + own).joined(separator: ","))
+        }
+      }
+    }
+    lines += realPrograms?.csvLines ?? []
+    return lines.joined(separator: "\r\n") + "\r\n"
+  }
+
+  /// The report as JUnit XML, with a test case for each scenario. A broken threshold is a failure, and an inconclusive
+  /// scenario is an error.
+  package var junit: String {
+    let cases = sections.map { section in
+      let failures =
+        section.breaches.isEmpty
+        ? ""
+        : "<failure message=\"\(section.breaches[0].markupEscaped)\">\(section.breaches.joined(separator: "\n").markupEscaped)</failure>"
+      let error =
+        section.verdict == .cannotTell ? "<error message=\"\((section.inconclusiveReason ?? "").markupEscaped)\"/>" : ""
+      return
+        "    <testcase classname=\"swarmlab.experiment\" name=\"\(section.title.markupEscaped)\">\(failures)\(error)</testcase>\n"
+    }
+    let counts =
+      "tests=\"\(sections.count)\" failures=\"\(sections.count { $0.verdict == .failed })\" errors=\"\(sections.count { $0.verdict == .cannotTell })\""
+    return """
+      <?xml version="1.0" encoding="UTF-8"?>
+      <testsuites \(counts)>
+        <testsuite name="\(headline.markupEscaped)" \(counts)>
+      \(cases.joined())    <system-out>\(text.markupEscaped)</system-out>
+        </testsuite>
+      </testsuites>
+
+      """
+  }
+}
+
+extension ExperimentReport.AggregatedFinding {
+  fileprivate var json: JSON {
+    [
+      "kind": .string(finding.kind.rawValue), "service": .string(finding.service),
+      "evidence": .string(finding.evidence),
+      "remedy": .string(finding.remedy), "variant": .string(variant), "scenario": .string(scenario),
+      "seed": .int(Int64(seed)),
+      "runs": .int(Int64(runs)), "command": .string(command), "harm": finding.harm.json, "trial": trial?.json ?? .null,
+      "recovery": recovery.map(JSON.string) ?? .null,
+    ]
+  }
+}
+
+extension UserFacingImpact {
+  fileprivate var json: JSON {
+    [
+      "entryPoints": .stringArray(entryPoints), "outageSeconds": .double(outage.inSeconds), "endless": .bool(isEndless),
+      "dataLost": .bool(losesData),
+    ]
+  }
+}
+
+extension RemedyTrial {
+  fileprivate var json: JSON {
+    switch self {
+    case .helped(let before, let after, _):
+      ["helped": true, "text": .string(text), "before": before.json, "after": after.json]
+    case .didNotHelp: ["helped": false, "text": .string(text)]
+    case .notTried, .splitsData: ["helped": .null, "text": .string(text)]
+    }
+  }
+}
+
+extension ExperimentReport.ScenarioSection {
+  fileprivate var json: JSON {
+    let probes = ports.map { row -> JSON in
+      [
+        "name": .string(row.name), "service": .string(row.service), "outageSeconds": row.outage.json,
+        "requestsLost": row.lost.json,
+        "requests": Percentiles(row.samples.map { Double($0.measure.requests) }).json,
+        "runsHit": .int(Int64(row.hits.count)), "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
+      ]
+    }
+    let counts = services.map { row -> JSON in
+      [
+        "name": .string(row.name), "outageSeconds": row.outage.json,
+        "runsHit": .int(Int64(row.hits.count)), "endlessOutages": .int(Int64(row.unrecoveredRunCount)),
+        "fullStrengthSeconds": row.recoveryTime?.json ?? .null,
+      ]
+    }
+    return [
+      "name": .string(title), "variant": .string(plan.spec.variant), "verdict": .string(verdict.rawValue),
+      "reasons": .stringArray(breaches + [inconclusiveReason].compactMap { $0 }), "runs": .int(Int64(runs.count)),
+      "worstSeed": worstRun.map { .int(Int64($0.seed)) } ?? .null, "probes": .array(probes), "services": .array(counts),
+    ]
+  }
+}
+
+extension Percentiles {
+  var json: JSON {
+    ["min": .double(min), "median": .double(median), "p95": .double(p95), "max": .double(max)]
+  }
+}
+
+extension String {
+  /// The string escaped for XML or HTML text and attribute values.
+  var markupEscaped: String { String(decoding: URLEncodedForm.htmlEscaped(Array(printable.utf8)), as: UTF8.self) }
+
+}

@@ -1,0 +1,181 @@
+import Applications
+import ExperimentPlanning
+import Scenarios
+import Timeline
+import OSSupport
+import SimBase
+import World
+
+/// Formats the short summary of a report: the verdict, what users will notice, and one entry for each cause.
+extension ExperimentReport {
+  /// Findings that share a kind and a remedy, worst first.
+  struct FindingGroup {
+    let title: String
+    /// The lines below the title. They give the effect on users, the other affected services, the remedy, and the
+    /// result of testing the remedy.
+    let details: [String]
+    /// The most harmful finding in this group.
+    let cause: AggregatedFinding
+  }
+
+  private static let openingLimit: Int = 3
+  private static let assumptionLimit: Int = 6
+
+  var verdictLine: String {
+    switch verdict {
+    case .failed where dryRun != nil: conclusion.summary
+    case .failed:
+      "Failed: \(sections.count { $0.verdict == .failed }) of \(formatCount(sections.count, noun: "scenario")) broke a threshold."
+    case .cannotTell: "Cannot tell."
+    case .passed where hasThreshold: "Passed: no threshold was broken."
+    case .passed: "No verdict: no threshold was set. --max-outage 10s sets one."
+    }
+  }
+
+  /// The causes that harm users or their data, worst first.
+  private var noticedCauses: [AggregatedFinding] {
+    let noticed = causes.filter { isCritical($0) && ![.unbalanced, .dataFound].contains($0.finding.kind) }
+    func severitySortKey(ofFindingAt index: Int) -> [Int64] {
+      let finding = noticed[index].finding
+      let flags = [finding.harm.losesData, finding.harm.isEndless, finding.breach != nil]
+      return flags.map { $0 ? 0 : 1 } + [-finding.harm.outage.milliseconds, Int64(index)]
+    }
+    return noticed.indices.sorted {
+      severitySortKey(ofFindingAt: $0).lexicographicallyPrecedes(severitySortKey(ofFindingAt: $1))
+    }.map { noticed[$0] }
+  }
+
+  /// The first sentences of the summary, at most three. They describe the worst failures, or say why the experiment is
+  /// inconclusive.
+  var openingSentences: [String] {
+    if let dryRun { return dryRun.overview + (dryRun.commandError == nil ? conclusion.reasons : []) }
+    var seen: Set<String> = []
+    let worst = noticedCauses.map(userImpactMessage).filter { seen.insert($0).inserted }
+    let sentences =
+      verdict == .cannotTell ? conclusion.reasons.prefix(Self.openingLimit - min(1, worst.count)) + worst : worst
+    return sentences.isEmpty
+      ? ["No failure that was tried took the application down."] : Array(sentences.prefix(Self.openingLimit))
+  }
+
+  /// Says what a failure does to users, as in "Losing the node of db takes shop.example.com down until it returns."
+  private func userImpactMessage(for cause: AggregatedFinding) -> String {
+    let finding = cause.finding
+    let harm = finding.harm
+    let prefix = cause.variant.isEmpty ? "" : cause.variant + ": "
+    let name = sections[cause.sectionIndex].plan.application.displayName(of: finding.service)
+    if harm.losesData {
+      return
+        "\(prefix)\(finding.trigger) loses \(finding.trigger.hasSuffix(" " + name) ? "its data" : "the data of " + name)."
+    }
+    if harm.outage == .zero || finding.breach != nil && !harm.isEndless { return prefix + finding.evidence }
+    let isNodeAway = finding.trigger.hasPrefix("Losing") || finding.trigger.hasPrefix("Draining")
+    let end =
+      isNodeAway && finding.kind != .hostPortMoved && finding.kind != .notRestarted ? "until it returns" : "for good"
+    let duration = harm.isEndless ? end : "for up to \(harm.outage.tenths) s"
+    let subject = finding.kind == .storeQuorumLost ? "its cluster" : name
+    let target = harm.entryPoints.isEmpty ? subject : harm.entryPoints.englishList
+    let effect = harm.isPartial ? "makes some requests to \(target) fail" : "takes \(target) down"
+    return "\(prefix)\(finding.trigger) \(effect) \(duration)."
+  }
+
+  var summaryEntries: [FindingGroup] {
+    var groups: [[AggregatedFinding]] = []
+    for cause in noticedCauses {
+      let known = groups.firstIndex {
+        ($0[0].finding.kind, $0[0].finding.remedy, $0[0].variant) == (
+          cause.finding.kind, cause.finding.remedy, cause.variant
+        )
+      }
+      if let known { groups[known].append(cause) } else { groups.append([cause]) }
+    }
+    return groups.map { group in
+      let worst = group[0]
+      let effect = userImpactMessage(for: worst)
+      let others = group.dropFirst().map { "\($0.finding.service) (\($0.finding.harm.shortText))" }
+      let trial = worst.trial.flatMap { $0.text == worst.finding.remedy ? nil : $0.text }
+      let details = [
+        [
+          effect.hasSuffix(worst.finding.evidence) ? nil : effect, others.isEmpty ? nil : "Also \(others.englishList).",
+        ],
+        [worst.finding.remedy.isEmpty ? nil : worst.finding.remedy, trial, worst.recovery],
+      ]
+      let lines = details.map { $0.compactMap { $0 }.joined(separator: " ") }.filter { !$0.isEmpty }
+      return FindingGroup(title: worst.finding.evidence, details: lines, cause: worst)
+    }
+  }
+
+  /// Report lines about what happened to critical services after a failed node came back.
+  var observationLines: [String] {
+    causes.filter { isCritical($0) && [.unbalanced, .dataFound].contains($0.finding.kind) }.map(\.finding.evidence)
+  }
+
+  var measuredLine: String {
+    let names = Set(sections.flatMap(\.ports).map(\.name)).sorted()
+    let requests = names.isEmpty ? "No requests were sent." : "Requests went to \(names.englishList)."
+    return "\(headline) \(requests)"
+  }
+
+  /// The summary as text for a terminal with the given width.
+  package func summary(width: Int) -> String {
+    func wrapLines(_ text: String, firstIndent first: String = "", indent rest: String = "  ") -> [String] {
+      text.split(separator: "\n").enumerated().flatMap { index, line in
+        String(line).wrapped(toWidth: max(40, width), firstIndent: index == 0 ? first : rest, indent: rest)
+      }
+    }
+    func titledParagraph(_ title: String, items: [String], maxItems limit: Int = .max) -> [String] {
+      let more = items.count > limit ? ["and \(items.count - limit) more in --format table"] : []
+      return items.isEmpty ? [] : wrapLines("\(title): " + (items.prefix(limit) + more).joined(separator: "; ") + ".")
+    }
+    let lists = extraLists.map { [$0.title + ":"] + $0.lines.flatMap { wrapLines($0, firstIndent: "- ") } }
+    if let dryRun {
+      let reasons = dryRun.commandError == nil ? conclusion.reasons : []
+      let isTimed = !dryRun.isLab && dryRun.runs.contains { !$0.tasks.isEmpty }
+      var footer = titledParagraph("The copy differs", items: dryRun.copyDifferences, maxItems: 3)
+      footer += titledParagraph("Not measured", items: unmeasured) + (isTimed ? wrapLines(imageAdvice) : [])
+      footer += [verdictLine] + reasons.flatMap { wrapLines($0, firstIndent: "- ") }
+      return Self.joined([([headline] + dryRun.overview).flatMap { wrapLines($0) }] + lists + [footer])
+    }
+    let entries = summaryEntries
+    var blocks = [[verdictLine] + openingSentences.flatMap { wrapLines($0) }]
+    blocks.append(
+      entries.enumerated().flatMap { index, entry in
+        wrapLines(entry.title, firstIndent: "\(index + 1). ", indent: "   ")
+          + entry.details.flatMap { wrapLines($0, firstIndent: "   ", indent: "   ") }
+      })
+    blocks += lists
+    var footer = titledParagraph(
+      "When a node came back", items: observationLines.map { String($0.dropLast()) }, maxItems: 3)
+    footer += wrapLines("Measured: " + measuredLine) + titledParagraph("Not measured", items: unmeasured)
+    footer +=
+      titledParagraph("Assumed", items: assumptions, maxItems: Self.assumptionLimit)
+      + titledParagraph("Not covered", items: minorGaps, maxItems: 2)
+    blocks.append(footer)
+    // A command is not wrapped, so that it can be copied.
+    let worstRun = entries.first.flatMap { $0.cause.command.isEmpty ? nil : "Open the worst run: " + $0.cause.command }
+    let next =
+      realPrograms != nil
+      ? "--describe with --containers real prints the corrected description, and --format table has all figures."
+      : "--describe shows what was inferred, --fix FILE writes the remedies, and --format table has all figures."
+    blocks.append([worstRun].compactMap { $0 } + wrapLines(next, indent: ""))
+    return Self.joined(blocks)
+  }
+
+  private static func joined(_ blocks: [[String]]) -> String {
+    (blocks.filter { !$0.isEmpty }.map { $0.joined(separator: "\n") }.joined(separator: "\n\n") + "\n").printable
+  }
+}
+
+extension String {
+  /// Breaks the text at spaces into indented lines of at most `width` characters. A longer word stays whole.
+  fileprivate func wrapped(toWidth width: Int, firstIndent: String, indent: String) -> [String] {
+    var lines: [String] = []
+    for word in split(separator: " ") {
+      if let last = lines.last, last.count + 1 + word.count <= width {
+        lines[lines.count - 1] += " " + word
+      } else {
+        lines.append((lines.isEmpty ? firstIndent : indent) + word)
+      }
+    }
+    return lines
+  }
+}

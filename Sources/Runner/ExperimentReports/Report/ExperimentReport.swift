@@ -1,0 +1,388 @@
+import Applications
+import ExperimentPlanning
+import Scenarios
+import SimBase
+import World
+
+/// The results of an experiment, gathered over its seeds.
+package struct ExperimentReport {
+  package enum Verdict: String {
+    case passed
+    case failed
+    case cannotTell = "cannot tell"
+
+    package var exitCode: Int32 {
+      switch self {
+      case .passed: 0
+      case .failed: 1
+      case .cannotTell: 2
+      }
+    }
+  }
+
+  /// The measurements of one probe or one service in one scenario.
+  package struct MeasurementRow {
+    package let name: String
+    package let service: String
+    let isPort: Bool
+    /// A measurement for each seed that gave a result.
+    let samples: [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]
+
+    /// The measurements of the runs in which the fault affected the service. The other runs are left out, because they
+    /// only show that the tasks happened to run elsewhere.
+    var hits: [ScenarioResult.AvailabilityMeasurement] { samples.map(\.measure).filter(\.wasHit) }
+    var outage: Percentiles { Percentiles(hits.map(\.outages.length.inSeconds)) }
+    var lost: Percentiles { Percentiles(hits.map { Double($0.lost) }) }
+    /// The number of runs in which the outage lasted until the end.
+    var unrecoveredRunCount: Int { samples.count(where: \.measure.endsInOutage) }
+    /// The distribution of a service's recovery times, in seconds; nil if it never recovered in some run.
+    var recoveryTime: Percentiles? { Percentiles(recoveryTimesOf: samples.map { [$0.measure] }) }
+  }
+
+  package struct ScenarioSection {
+    package let plan: ExperimentPlan
+    let scenario: FaultScenario
+    package let title: String
+    /// The runs that gave a result.
+    package let runs: [ScenarioResult]
+    package let ports: [MeasurementRow]
+    package let services: [MeasurementRow]
+    /// The reason why some or all of the scenario's runs were inconclusive; nil if every run gave a result.
+    package let inconclusiveReason: String?
+    /// A description and the seed of the worst run, for each port or service that exceeded a threshold.
+    let breachesBySeed: [(text: String, seed: UInt64)]
+
+    var breaches: [String] { breachesBySeed.map { "\($0.text) (seed \($0.seed))" } }
+
+    package var verdict: Verdict {
+      if !breaches.isEmpty { return .failed }
+      return inconclusiveReason == nil ? .passed : .cannotTell
+    }
+    var worstRun: ScenarioResult? { runs.reversed().max { $0.longestOutage < $1.longestOutage } }
+
+    /// Returns the runs that have a finding of the same kind and service, worst first.
+    package func runs(showing finding: ExperimentFinding) -> [ScenarioResult] {
+      let harms = runs.compactMap { run in
+        run.findings.first(where: finding.hasSameCause).map { (run: run, harm: $0.harm) }
+      }
+      return harms.sorted { $1.harm < $0.harm }.map(\.run)
+    }
+
+    /// A summary of the random faults that could not be injected: their number, and the first one as an example. Nil if
+    /// all were injected.
+    var skippedStepsSummary: String? {
+      guard let first = runs.first(where: { !$0.skippedSteps.isEmpty }) else { return nil }
+      let skipped = runs.reduce(0) { $0 + $1.skippedSteps.count }
+      let drawn = runs.count * (scenario.storm?.count ?? 0)
+      return "\(title): skipped \(skipped) of \(formatCount(drawn, noun: "fault")), first in seed \(first.seed): "
+        + first.skippedSteps[0]
+    }
+
+    /// Returns the distribution of recovery times over all runs, in seconds. Recovery lasts from the first missing
+    /// replica until all are back. Returns nil if any run never recovered.
+    func recoveryTime(of service: String? = nil) -> Percentiles? {
+      Percentiles(recoveryTimesOf: runs.map { $0.services.filter { service ?? $0.name == $0.name } })
+    }
+  }
+
+  /// A finding aggregated over all runs, with the run that demonstrates it best.
+  package struct AggregatedFinding {
+    package var finding: ExperimentFinding
+    package let variant: String
+    let sectionIndex: Int
+    let scenario: String
+    package let seed: UInt64
+    package var runs: Int
+    let command: String
+    /// The result of testing the remedy; nil if the remedy does not change the stack file.
+    package var trial: RemedyTrial?
+    /// A report line that lists the commands that restored the service after the failure.
+    var recovery: String?
+  }
+
+  package let plans: [ExperimentPlan]
+  package let seeds: [UInt64]
+  /// A section for each scenario, worst first.
+  package let sections: [ScenarioSection]
+  /// All findings, in the order of the sections in which each was first seen.
+  package var causes: [AggregatedFinding] = []
+  /// What the real programs did; nil unless the experiment ran real containers.
+  package var realPrograms: RealProgramReport?
+  /// What the planned command changes; nil unless this is the report of `swarmlab plan`.
+  package var dryRun: DryRunSummary?
+
+  /// Aggregates the results of all seeds into a report. `command` maps a scenario's title and a seed to the command
+  /// line that opens that run as a lab.
+  package init(plans: [ExperimentPlan], results: [SeedResult], command: (String, UInt64) -> String) {
+    let scenarios = plans.flatMap { plan in plan.scenarios.map { (plan, $0) } }
+    let unsorted = scenarios.enumerated().map { index, pair in
+      ScenarioSection(pair.1, of: pair.0, results.map { $0.runs[index] })
+    }
+    let severities = unsorted.map(\.severity)
+    sections = unsorted.indices.sorted {
+      severities[$0] == severities[$1] ? $0 < $1 : severities[$1].lexicographicallyPrecedes(severities[$0])
+    }.map { unsorted[$0] }
+    self.plans = plans
+    seeds = results.compactMap(\.runs.first?.seed)
+    for (index, section) in sections.enumerated() {
+      for run in section.runs.sorted(by: { ($1.longestOutage, $0.seed) < ($0.longestOutage, $1.seed) }) {
+        for finding in run.findings {
+          var cause = AggregatedFinding(
+            finding: finding, variant: section.plan.spec.variant, sectionIndex: index, scenario: section.title,
+            seed: run.seed,
+            runs: 1, command: command(section.title, run.seed))
+          guard
+            let known = causes.firstIndex(where: { $0.variant == cause.variant && $0.finding.hasSameCause(as: finding) }
+            )
+          else {
+            causes.append(cause)
+            continue
+          }
+          causes[known].runs += 1
+          cause.runs = causes[known].runs
+          if isBetterExample(cause, than: causes[known]) { causes[known] = cause }
+        }
+      }
+    }
+  }
+
+  /// Returns whether `cause` illustrates a finding better than `known` does. A run with a single failure is preferred
+  /// to a run with many. Otherwise, the run that did more harm is preferred.
+  private func isBetterExample(_ cause: AggregatedFinding, than known: AggregatedFinding) -> Bool {
+    let isLong = sections[cause.sectionIndex].scenario.isSequence
+    if isLong != sections[known.sectionIndex].scenario.isSequence { return !isLong }
+    return cause.sectionIndex != known.sectionIndex && known.finding.harm < cause.finding.harm
+  }
+
+  /// The findings for which the stack or cluster is at fault.
+  var weaknesses: [AggregatedFinding] { causes.filter(\.finding.kind.isWeakness) }
+
+  var hasThreshold: Bool { !plans.allSatisfy(\.spec.thresholds.isEmpty) }
+
+  /// Returns whether users depend on a finding's service.
+  func isCritical(_ cause: AggregatedFinding) -> Bool {
+    sections[cause.sectionIndex].plan.application[cause.finding.service].isCritical
+  }
+
+  package var verdict: Verdict {
+    [.failed, .cannotTell].first { verdict in sections.contains { $0.verdict == verdict } } ?? .passed
+  }
+
+  /// Merges the report lines of all experiment variants, without duplicates. A line that only some variants have is
+  /// labelled with its variant's name.
+  package func mergeLinesAcrossVariants(_ lines: (ExperimentPlan) -> [String]) -> [String] {
+    var seen = Set<String>()
+    let linesByPlan = plans.map(lines)
+    let sets = linesByPlan.map { Set($0) }
+    return zip(plans, linesByPlan).flatMap { plan, lines in
+      lines.map { line in sets.allSatisfy { $0.contains(line) } ? line : "\(plan.spec.variant): \(line)" }
+    }.filter { seen.insert($0).inserted }
+  }
+
+  /// The titled lists that only some kinds of report have.
+  var extraLists: [(title: String, lines: [String])] {
+    let own = dryRun.map(lists(of:)) ?? (realPrograms?.sections ?? []).map { ($0.title, $0.lines) }
+    if engineVersionWarnings.isEmpty { return own }
+    return [(ExperimentPlan.engineVersionTitle, engineVersionWarnings)] + own
+  }
+
+  var engineVersionWarnings: [String] { mergeLinesAcrossVariants(\.engineVersionWarnings) }
+
+  package var assumptions: [String] {
+    if dryRun?.isLab == true { return [] }
+    return mergeLinesAcrossVariants {
+      $0.assumptions.filter { realPrograms?.inapplicableAssumptions.contains($0) != true }
+    }
+  }
+
+  /// The lines of the report's "Not covered" section.
+  var gaps: [String] { unmeasured + minorGaps }
+
+  /// A line for each entry point that was not measured.
+  package var unmeasured: [String] { mergeLinesAcrossVariants { $0.unmeasured + runs(of: $0).flatMap(\.unmeasured) } }
+
+  /// Report lines about what the experiment did not test, other than published ports and proxy routes.
+  var minorGaps: [String] {
+    mergeLinesAcrossVariants { $0.gaps + runs(of: $0).flatMap(\.gaps) } + sections.compactMap(\.skippedStepsSummary)
+  }
+
+  /// Returns the runs of the plan's first scenario that has results. Any scenario will do, because all scenarios of a
+  /// seed start from the same steady state.
+  private func runs(of plan: ExperimentPlan) -> [ScenarioResult] {
+    sections.first { $0.plan.spec.variant == plan.spec.variant && !$0.runs.isEmpty }?.runs ?? []
+  }
+
+  var imageLines: [String] {
+    if realPrograms != nil || dryRun?.isLab == true { return [] }
+    return mergeLinesAcrossVariants {
+      $0.images.standIns.map { "\($0.image): \($0.kind.rawValue), listens \($0.startup.tenths) s after its start" }
+    }
+  }
+
+  var imageAdvice: String {
+    if let dryRun { return dryRun.imageAdvice }
+    return plans[0].isReal || realPrograms != nil
+      ? "The images were real, and so were their start-up times."
+      : "No real program ran. A generic stand-in answers 200 while the services that it needs do. Set start-up times with "
+        + "--startup 20s or --startup IMAGE=20s, and see --describe for the rest."
+  }
+
+  var headline: String {
+    if let dryRun {
+      return "Plan of `\(dryRun.command)` on \(dryRun.source), \(formatCount(seeds.count, noun: "seed"))."
+    }
+    let clusters = mergeLinesAcrossVariants {
+      ["\(formatCount($0.spec.managers, noun: "manager")) and \(formatCount($0.spec.workers, noun: "worker"))"]
+    }
+    let stacks = mergeLinesAcrossVariants { plan in
+      [plan.spec.capturedFile].compactMap { $0 } + plan.spec.stacks.flatMap(\.files)
+    }
+    return
+      "\(stacks.joined(separator: ", ")) on \(clusters.joined(separator: "; ")): \(formatCount(sections.count, noun: "scenario")), \(formatCount(seeds.count, noun: "seed")) each."
+  }
+
+  /// The verdict's summary line and its distinct reasons.
+  var conclusion: (summary: String, reasons: [String]) {
+    var undecided: [String] = []
+    for reason in sections.compactMap(\.inconclusiveReason) {
+      let sharing = sections.filter { $0.inconclusiveReason == reason }
+      let line = (sharing.count == 1 && dryRun == nil ? sharing[0].title + ": " : "") + reason
+      if !undecided.contains(line) { undecided.append(line) }
+    }
+    let reasons =
+      sections.flatMap { section in section.breaches.map { dryRun == nil ? "\(section.title): \($0)" : $0 } }
+      + undecided
+    return switch verdict {
+    case .failed where dryRun?.commandError != nil: ("Failed: the command would fail.", reasons)
+    case .failed: ("Failed: a threshold was broken.", reasons)
+    case .cannotTell: ("Cannot tell.", reasons)
+    case .passed where !hasThreshold:
+      ("Passed, as no threshold was set: --max-outage 10s and --max-lost 1% set some.", [])
+    case .passed: ("Passed: no threshold was broken.", [])
+    }
+  }
+}
+
+extension ExperimentReport.ScenarioSection {
+  fileprivate init(_ scenario: FaultScenario, of plan: ExperimentPlan, _ all: [ScenarioResult]) {
+    let runs = all.filter { $0.inconclusiveReason == nil }
+    func measurementRows(for measures: KeyPath<ScenarioResult, [ScenarioResult.AvailabilityMeasurement]>)
+      -> [ExperimentReport
+      .MeasurementRow]
+    {
+      var samples = SortedMap<String, [(seed: UInt64, measure: ScenarioResult.AvailabilityMeasurement)]>()
+      for run in runs {
+        for measure in run[keyPath: measures] { samples[measure.name, default: []].append((run.seed, measure)) }
+      }
+      return samples.map {
+        .init(name: $0.key, service: $0.value[0].measure.service, isPort: measures == \.ports, samples: $0.value)
+      }
+    }
+    let ports = measurementRows(for: \.ports)
+    let services = measurementRows(for: \.services)
+    var undecided = all.lazy.compactMap(\.inconclusiveReason).first.map {
+      runs.isEmpty ? $0 : "\($0) (\(all.count - runs.count) of \(all.count) seeds)"
+    }
+    if undecided == nil, !runs.contains(where: \.hadEffect) {
+      undecided = "the fault hit nothing: no message, packet or pull met it"
+    }
+    let criticalPorts = ports.filter { plan.probesByName[$0.name].map(plan.isCritical) ?? true }
+    let criticalServices = services.filter { plan.application[$0.name].isCritical }
+    if undecided == nil, !runs.isEmpty, !plan.spec.thresholds.isEmpty {
+      undecided = Self.inconclusiveVerdictReason(plan, runs: runs, hasProbes: !criticalPorts.isEmpty)
+    }
+    var breaches = (criticalPorts + criticalServices).flatMap { row -> [(text: String, seed: UInt64)] in
+      let found = row.samples.sorted {
+        scenario.outageComparedWithThreshold(of: $0.measure) > scenario.outageComparedWithThreshold(of: $1.measure)
+      }
+      .lazy.map {
+        seed, measure in
+        plan.spec.thresholds.describeExceededThresholds(
+          outage: scenario.outageComparedWithThreshold(of: measure), hasEnded: !measure.endsInOutage,
+          lostRequests: measure.lost,
+          totalRequests: measure.requests
+        )
+        .map { (text: "\(row.name): \($0)", seed: seed) }
+      }
+      return found.first { !$0.isEmpty } ?? []
+    }
+    if !plan.spec.thresholds.isEmpty {
+      var seen: Set<String> = []
+      for run in runs {
+        let critical = run.findings.filter { plan.application[$0.service].isCritical }
+        breaches += critical.compactMap(\.breach).filter { seen.insert($0).inserted }.map { ($0, run.seed) }
+      }
+    }
+    for run in runs {
+      let new = (run.changes?.breaches(of: plan) ?? []).filter { text in !breaches.contains { $0.text == text } }
+      breaches += new.map { ($0, run.seed) }
+    }
+    self.init(
+      plan: plan, scenario: scenario, title: plan.title(of: scenario), runs: runs, ports: ports, services: services,
+      inconclusiveReason: undecided, breachesBySeed: breaches)
+  }
+
+  /// Returns the reason why the experiment cannot pass even though no threshold was exceeded, such as a port that was
+  /// not measured. Returns nil if there is no such reason.
+  private static func inconclusiveVerdictReason(_ plan: ExperimentPlan, runs: [ScenarioResult], hasProbes: Bool)
+    -> String?
+  {
+    if let line = (plan.unmeasured + runs.flatMap(\.unmeasured)).first {
+      if plan.scenarios[0].isDryRun { return line + ". Correct that, or use --ignore" }
+      return line + ". Correct that, name the probes in an experiment file, or use --ignore"
+    }
+    if runs.contains(where: { $0.changes?.problems.isEmpty == true && $0.changes?.duration == nil }) {
+      return "the swarm had not settled when a run ended; watch longer with --for"
+    }
+    // Nothing can go down in a swarm that gets its first service.
+    if plan.scenarios[0].isDryRun, plan.services.isEmpty { return nil }
+    if !plan.services.contains(where: { plan.application[$0].isCritical }) { return "users depend on no service" }
+    return hasProbes || plan.spec.thresholds.maxOutage != nil
+      ? nil : "no request was sent, so none could be lost: publish a port, or use --max-outage"
+  }
+
+  fileprivate var severity: [Double] {
+    let outages = (ports + services).map(\.outage)
+    return [outages.map(\.p95).max() ?? -1, outages.map(\.median).max() ?? 0, recoveryTime()?.max ?? .infinity]
+  }
+
+  /// The report rows to show, worst first. They cover the ports that lost requests, and any other services that were
+  /// down or did not recover.
+  var affectedRows: [ExperimentReport.MeasurementRow] {
+    let shown = ports.filter { $0.lost.max > 0 }
+    let others = services.filter { row in
+      !shown.contains { $0.service == row.name } && (row.outage.max > 0 || row.recoveryTime == nil)
+    }
+    return (shown + others).sorted { ($1.outage.p95, $0.name) < ($0.outage.p95, $1.name) }
+  }
+}
+
+/// The minimum, median, 95th percentile and maximum of a sample. The nearest-rank method yields only measured values.
+struct Percentiles {
+  let min: Double
+  let median: Double
+  let p95: Double
+  let max: Double
+
+  init(_ values: [Double]) {
+    let sorted = values.isEmpty ? [0] : values.sorted()
+    func percentile(_ percent: Int) -> Double { sorted[Swift.max(0, (sorted.count * percent + 99) / 100 - 1)] }
+    min = percentile(0)
+    median = percentile(50)
+    p95 = percentile(95)
+    max = percentile(100)
+  }
+}
+
+extension Percentiles {
+  /// Summarizes how long some services took to recover, given their measurements in each run. Fails if any of them
+  /// never recovered.
+  fileprivate init?(recoveryTimesOf runs: [[ScenarioResult.AvailabilityMeasurement]]) {
+    if runs.joined().contains(where: \.endsShort) { return nil }
+    self.init(
+      runs.map { measures in
+        let times = measures.flatMap(\.shortages)
+        return ((times.map(\.end).max() ?? .zero) - (times.map(\.start).min() ?? .zero)).inSeconds
+      })
+  }
+}

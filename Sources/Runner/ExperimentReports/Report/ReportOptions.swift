@@ -1,0 +1,65 @@
+import Applications
+import ArgumentParser
+import DockerCLI
+import EngineTypes
+import LabFiles
+import OSSupport
+import SimBase
+
+/// The options with which `experiment` and `plan` choose the formats of their report.
+package struct ReportOptions: ParsableArguments {
+  package enum Format: String, CaseIterable, ExpressibleByArgument {
+    case summary, table, markdown
+  }
+
+  @Option(help: "The layout of the report. (default: summary, or table for an experiment without a terminal)")
+  var format: Format?
+  @Flag(help: "Print JSON.") var json: Bool = false
+  @Option(help: ArgumentHelp("Write JUnit XML with one test case for each scenario.", valueName: "file"))
+  var junit: String?
+  @Option(help: ArgumentHelp("Write CSV with one line for each probe of each run.", valueName: "file"))
+  var csv: String?
+  @Option(help: ArgumentHelp("Write a self-contained HTML report with timelines.", valueName: "file"))
+  var html: String?
+
+  /// The files to write.
+  package var paths: [String] { [junit, csv, html].compactMap { $0 } }
+  package var isAnySet: Bool { json || format != nil || !paths.isEmpty }
+
+  package init() {}
+
+  package func validate() throws {
+    if json, format != nil { throw ValidationError("Give --json or --format, not both.") }
+  }
+
+  /// Throws if the path of a report, or `otherPath`, cannot be that of a file.
+  package func checkPaths(and otherPath: String? = nil, in host: any CLIHost) throws(ExperimentError) {
+    for path in paths + [otherPath].compactMap({ $0 })
+    where host.isFolder(host.absolutePath(path)) || !host.isFolder(parentFolder(host.absolutePath(path))) {
+      throw .badInput("\(path) cannot be written: name a file in a folder that exists.")
+    }
+  }
+
+  /// Prints the report, and writes its files.
+  package func write(_ report: ExperimentReport, defaultFormat: Format, in host: any CLIHost) throws(ExperimentError) {
+    let text = json ? report.json.text + "\n" : Self.text(of: report, in: format ?? defaultFormat, for: host)
+    host.write(Array(text.utf8), to: .output)
+    if let junit { try Self.write(report.junit, to: junit, in: host) }
+    if let csv { try Self.write(report.csv, to: csv, in: host) }
+    if let html { try Self.write(report.html, to: html, in: host) }
+  }
+
+  package static func write(_ text: String, to path: String, in host: any CLIHost) throws(ExperimentError) {
+    do { try host.writeFile(host.absolutePath(path), contents: Array(text.utf8)) } catch {
+      throw .cannotTell("cannot write \(path): \(error.reason).")
+    }
+  }
+
+  private static func text(of report: ExperimentReport, in format: Format, for host: any CLIHost) -> String {
+    switch format {
+    case .summary: report.summary(width: min(120, host.terminalSize?.columns ?? 120))
+    case .table: report.text
+    case .markdown: report.markdown
+    }
+  }
+}

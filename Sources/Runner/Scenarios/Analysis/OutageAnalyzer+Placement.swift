@@ -1,0 +1,169 @@
+import Applications
+import EngineTypes
+import ExperimentPlanning
+import SimBase
+import SwarmModel
+import World
+
+/// Detects problems with a service's replica count and placement, and tasks that were not replaced.
+extension OutageAnalyzer {
+  func detectSingleReplica(_ service: Measurement) -> ExperimentFinding? {
+    guard steady.replicas[service.name] == 1, !service.outages.isEmpty, spec(of: service).mode != .global else {
+      return nil
+    }
+    let evidence = "\(service.name) has one replica, and was down \(downtimeText(of: service))."
+    let description = plan.application[service.name]
+    if description.isSingleWriter {
+      let remedy =
+        description.state == .stateless && description.role != .proxy
+        ? "Do not add a replica: the work would be done twice."
+        : "Do not add a replica: two would split or corrupt its state. Only the program's own replication avoids this."
+      return makeFinding(.singleReplica, for: service, evidence: evidence, remedy: remedy)
+    }
+    return makeFinding(
+      .singleReplica, for: service, evidence: evidence,
+      remedyWithSecondTask: "Set `deploy.replicas: 2` or more",
+      change: ServiceOverride(["deploy": ["replicas": 2]], movesTasks: true))
+  }
+
+  /// Reports a service whose replicas were all on the failed nodes.
+  func detectColocatedReplicas(_ service: Measurement) -> ExperimentFinding? {
+    guard !service.outages.isEmpty, !service.endsInOutage, !impact.events.contains(.maintenance) else { return nil }
+    let nodes = steady.view.runningNodeNames(of: service.name)
+    let replicas = steady.replicas[service.name] ?? 0
+    guard replicas > 1, impact.lostNodes.isSuperset(of: nodes) else { return nil }
+    let location = impact.zone.map { "in " + $0 } ?? "on " + nodes.joined(separator: ", ")
+    let evidence = "All replicas of \(service.name) were \(location), so it was down \(downtimeText(of: service))."
+    if let key = impact.zone?.prefix(while: { $0 != "=" }) {
+      let preference: JSON = ["spread": .string("node.labels.\(key)")]
+      return makeFinding(
+        .replicasTogether, for: service, evidence: evidence,
+        remedyWithSecondTask: "Add `deploy.placement.preferences: [{spread: node.labels.\(key)}]`",
+        change: ServiceOverride(["deploy": ["placement": ["preferences": [preference]]]], movesTasks: true))
+    }
+    if nodes.count > 1 {
+      return makeFinding(
+        .replicasTogether, for: service, evidence: evidence,
+        remedyWithSecondTask:
+          "To survive the loss of so many nodes at once, run more than \(impact.lostNodes.count) replicas")
+    }
+    return makeFinding(
+      .replicasTogether, for: service, evidence: evidence,
+      remedyWithSecondTask: "Set `deploy.placement.max_replicas_per_node`, below the number of replicas",
+      change: ServiceOverride(
+        ["deploy": ["placement": ["max_replicas_per_node": .int(Int64(replicas - 1))]]], movesTasks: true))
+  }
+
+  /// Reports a service that lacked replicas because the swarm could not or would not replace them.
+  func detectUnreplacedTasks(_ service: Measurement) -> ExperimentFinding? {
+    guard let after else { return nil }
+    if !service.endsShort { return detectPinnedServiceOutage(service) }
+    if monitor.isRecovering(service.name) { return nil }
+    let pending = after.tasks(of: service.name).last { $0.isWanted && $0.state == "pending" }?.error
+    if let pending, let remedy = TaskErrorCause.parseAll(in: pending).lazy.compactMap(Self.capacityRemedy).first {
+      return noCapacityFinding(for: service, error: pending, remedy: remedy)
+    }
+    let isGlobalAndGone = spec(of: service).mode == .global && after.runningNodeNames(of: service.name).isEmpty
+    if !constraints(of: service).isEmpty, pending != nil || isGlobalAndGone {
+      return pinnedServiceFinding(for: service)
+    }
+    if let pending { return noCapacityFinding(for: service, error: pending, remedy: "Add a node.") }
+    return detectEndedTasks(service, in: after)
+  }
+
+  /// Reports a service that stayed down because its placement constraints allowed only the nodes that had failed.
+  private func detectPinnedServiceOutage(_ service: Measurement) -> ExperimentFinding? {
+    guard !service.outages.isEmpty, !constraints(of: service).isEmpty, let entry = stackEntry(of: service)
+    else {
+      return nil
+    }
+    let eligible = plan.cluster.eligibleNodeNames(for: entry)
+    let wereAllLost =
+      impact.events.contains(.maintenance) ? eligible.count == 1 : impact.lostNodes.isSuperset(of: eligible)
+    return wereAllLost && !eligible.isEmpty ? pinnedServiceFinding(for: service) : nil
+  }
+
+  private func pinnedServiceFinding(for service: Measurement) -> ExperimentFinding {
+    let nodes = steady.view.runningNodeNames(of: service.name).joined(separator: ", ")
+    let rules = constraints(of: service).joined(separator: "`, `")
+    let description = plan.application[service.name]
+    let flag = scenario.isDryRun ? "" : " (--label)"
+    let hasLocalState = description.storage == .node || description.isSingleWriter && description.role == .proxy
+    let remedy =
+      if hasLocalState {
+        "Keep the constraint while its files are on that node. It can move only if they are on shared storage."
+      } else if plan.application.facts[service.name]?.needsManager == true {
+        "Let more managers meet the constraint\(flag). It needs a manager's Docker socket."
+      } else {
+        "Remove the constraint, or let more nodes meet it\(flag)."
+      }
+    return makeFinding(
+      .pinned, for: service, evidence: "\(service.name) is pinned to \(nodes) by `\(rules)`, and could not move.",
+      remedy: remedy)
+  }
+
+  private static func capacityRemedy(for cause: TaskErrorCause) -> String? {
+    switch cause {
+    case .insufficientResources: "Add a node, or lower `deploy.resources.reservations`, so that the rest can take over."
+    case .maxReplicasPerNode: "Add a node, or raise `deploy.placement.max_replicas_per_node`."
+    case .hostPortInUse: "Add a node, or publish the port through the routing mesh (`mode: ingress`)."
+    default: nil
+    }
+  }
+
+  private func noCapacityFinding(for service: Measurement, error: String, remedy: String) -> ExperimentFinding {
+    let messages = ["There was no capacity to reschedule \(service.name): \(error)."] + explain(service.name)
+    return makeFinding(.noCapacity, for: service, evidence: messages.joined(separator: " "), remedy: remedy)
+  }
+
+  private func detectEndedTasks(_ service: Measurement, in after: SwarmStateSnapshot) -> ExperimentFinding? {
+    let name = service.name
+    if impact.hungServices.contains(name), after.lastError(of: name) == nil {
+      return makeFinding(
+        .hangUnnoticed, for: service, evidence: "A task of \(name) hung, and nothing noticed.",
+        remedy: "Add a `healthcheck` that asks the server.", change: healthCheckOverride(for: service))
+    }
+    if let policy = spec(of: service).task.restart, policy.condition != .any || policy.maxAttempts ?? 0 > 0,
+      after.tasks(of: name).count(where: \.isWanted) < steady.replicas[name] ?? 0
+    {
+      return makeFinding(
+        .notRestarted, for: service, evidence: "A task of \(name) ended, and its restart policy did not replace it.",
+        remedy: "Remove `deploy.restart_policy.condition` and `max_attempts`.",
+        change: ServiceOverride(["deploy": ["restart_policy": ["condition": "any", "max_attempts": 0]]]))
+    }
+    guard let error = after.lastError(of: name) else { return nil }
+    let remedy =
+      TaskErrorCause.parseAll(in: error).contains(.missingImage)
+      ? "Pull the image on every node in advance, or run a registry mirror."
+      : "Remove that cause: the swarm keeps trying, also on the same node."
+    return makeFinding(.tasksFail, for: service, evidence: "New tasks of \(name) failed: \(error).", remedy: remedy)
+  }
+
+  /// Findings about nodes that failed and then came back. They report that a service found its data again, or that
+  /// tasks that had moved away did not move back.
+  var observationsOnReturnedNodes: [ExperimentFinding] {
+    guard let after, !impact.events.isDisjoint(with: [.nodeLoss, .maintenance]) else { return [] }
+    let returned = impact.lostNodes.intersection(after.readyNodeNames)
+    var observations: [ExperimentFinding] = []
+    for service in result.services where !service.shortages.isEmpty && !service.endsShort {
+      let before = steady.view.runningNodeNames(of: service.name)
+      let now = after.runningNodeNames(of: service.name)
+      guard let node = before.first(where: returned.contains) else { continue }
+      let description = plan.application[service.name]
+      if description.state == .data, description.storage == .node, now == before {
+        observations.append(
+          makeFinding(
+            .dataFound, for: service, evidence: "\(service.name) found its data again on \(node).", remedy: ""))
+      } else if now.count < before.count, !description.isSingleWriter {
+        let evidence =
+          "\(service.name) stays on \(now.joined(separator: ", ")), and had \(before.count) nodes before. Swarm moves no "
+          + "task to a node that comes back."
+        observations.append(
+          makeFinding(
+            .unbalanced, for: service, evidence: evidence,
+            remedy: "`docker service update --force SERVICE` spreads it again."))
+      }
+    }
+    return observations
+  }
+}

@@ -1,0 +1,153 @@
+import Applications
+import EngineTypes
+import ExperimentPlanning
+import SimBase
+import SwarmModel
+import World
+
+/// Detects lost data and failures of clustered data stores.
+extension OutageAnalyzer {
+  /// Reports a task that runs without the data that the service had before the fault.
+  func detectLostData(_ service: Measurement) -> ExperimentFinding? {
+    let description = plan.application[service.name]
+    guard let after,
+      let node = steady.nodesMissingServiceData(of: service.name, description: description, in: after).first,
+      description.members.isEmpty || service.lostData && isFirstClusterMember(service)
+    else { return nil }
+    let holders = steady.view.runningNodeNames(of: service.name).joined(separator: ", ")
+    let facts = plan.application.facts[service.name]
+    var found: ExperimentFinding
+    if description.storage == .node {
+      let location = facts?.stateLocation ?? "volume"
+      found = makeFinding(
+        .emptyVolume, for: service,
+        evidence: "\(service.name) came back on \(node) with an empty \(location); its data stayed on \(holders).",
+        remedy:
+          "Pin the service to the node that has its data, and accept an outage while that node is away. Or copy the "
+          + "data to shared storage.")
+    } else {
+      let folder = description.paths.first ?? "its data folder"
+      found = makeFinding(
+        .emptyVolume, for: service,
+        evidence: "\(service.name) came back without its data: \(folder) is on no named volume.",
+        remedy: "Back the data up, mount a named volume there, and pin the service to one node.")
+    }
+    if !description.members.isEmpty {
+      found.remedy = "Back the data up, and give each member a named volume and a node of its own."
+    }
+    if service.lostData { found.breach = "\(service.name) came back without its data" }
+    if steady.replicas[service.name] == 1, description.members.isEmpty, let entry = facts?.service {
+      found.change = Self.nodePinningOverride(for: entry, description: description)
+    }
+    return found
+  }
+
+  private static func nodePinningOverride(for service: StackService, description: ServiceDescription) -> ServiceOverride
+  {
+    let label = service.name + ".data"
+    var settings: [JSON.Field] = [
+      .init("deploy", ["placement": ["constraints": [.string("node.labels.\(label) == true")]]])
+    ]
+    var step = "Label the node that runs \(service.name) now: docker node update --label-add \(label)=true NODE"
+    var volume = ""
+    if description.storage == .task, let path = description.paths.first {
+      volume = service.shortName + "-data"
+      settings.append(.init("volumes", [.string("\(volume):\(path)")]))
+      step = "Back up the data of \(service.name), since the new volume starts empty. " + step
+    }
+    return ServiceOverride(.object(settings), movesTasks: true, newVolume: volume, manualStep: step)
+  }
+
+  /// Reports a service that must have only one writer, but runs several tasks at once. This happens with several
+  /// replicas, or during a `start-first` update.
+  func detectConcurrentWriters(_ service: Measurement) -> ExperimentFinding? {
+    let description = plan.application[service.name]
+    guard description.isSingleWriter, description.state == .data else { return nil }
+    let count = steady.replicas[service.name] ?? 0
+    var found: ExperimentFinding
+    if count > 1 {
+      let effect =
+        description.storage == .shared
+        ? "servers that write to one folder" : "unrelated copies of its data behind one name"
+      found = makeFinding(
+        .severalWriters, for: service, evidence: "\(service.name) runs \(count) times, which makes \(count) \(effect).",
+        remedy: "Run one task, or set up the program's own replication and describe it with `members`.")
+    } else if impact.events.contains(.update), description.storage != .task,
+      spec(of: service).update?.order == .startFirst
+    {
+      found = makeFinding(
+        .severalWriters, for: service,
+        evidence: "An update starts a second \(service.name) while the first still writes its data.",
+        remedy: "Set `deploy.update_config.order: stop-first`.", change: .stopFirst)
+    } else {
+      return nil
+    }
+    if description.role.isStore { found.breach = "\(service.name) is a single writer, and runs more than once" }
+    return found
+  }
+
+  func detectLostStoreQuorum(_ service: Measurement) -> ExperimentFinding? {
+    guard !service.outages.isEmpty, isFirstClusterMember(service) else { return nil }
+    let description = plan.application[service.name]
+    let count = description.members.reduce(0) { $0 + (steady.replicas[$1] ?? 0) }
+    let shortfall = description.quorum == 1 ? "none" : "fewer than \(description.quorum)"
+    let remedy =
+      impact.events == [.update]
+      ? "Update one member at a time, and give each a `healthcheck`."
+      : "Give each member a node of its own, and run enough members for the nodes that may fail together."
+    return makeFinding(
+      .storeQuorumLost, for: service,
+      evidence: "\(description.members.joined(separator: ", ")) had \(shortfall) of \(count) members "
+        + "\(downtimeText(of: service)).", remedy: remedy)
+  }
+
+  /// Reports a clustered data store that kept its quorum but was unreachable, because clients connect through a single
+  /// member.
+  func detectSingleEntryMemberOutage(_ service: Measurement) -> ExperimentFinding? {
+    let ports = plan.portMeasurements(in: result, dependingOn: service.name).filter { $0.probe.service == service.name }
+    guard service.outages.isEmpty, steady.replicas[service.name] == 1, !service.shortages.isEmpty,
+      let (probe, _) = ports.first(where: { $0.port.outages.length > Self.noticeableOutage })
+    else { return nil }
+    return makeFinding(
+      .singleReplica, for: service,
+      evidence: "\(probe.name) leads only to \(service.name), although its cluster kept serving.",
+      remedy: "Publish a port of every member, and give clients all of them.")
+  }
+
+  private func isFirstClusterMember(_ service: Measurement) -> Bool {
+    plan.application[service.name].members.first(where: steady.replicas.contains) == service.name
+  }
+}
+
+extension SteadyState {
+  /// Returns the nodes on which a service's tasks now run without the data that the service had before the faults.
+  func nodesMissingServiceData(of service: String, description: ServiceDescription, in after: SwarmStateSnapshot)
+    -> [String]
+  {
+    guard description.state == .data else { return [] }
+    let earlier = view.tasks(of: service).filter(\.isRunning)
+    let empty = after.tasks(of: service).filter(\.isRunning).filter { task in
+      switch description.storage {
+      case .task: !earlier.contains { $0.id == task.id }
+      case .node: !earlier.contains { $0.node == task.node }
+      case .shared: false
+      }
+    }
+    return empty.map(\.node)
+  }
+
+  /// Returns whether a service restarted without its data. If a clustered data store kept its quorum, its new members
+  /// are assumed to have received a copy of the data.
+  func hasLostData(
+    _ service: ScenarioResult.AvailabilityMeasurement, in application: ApplicationDescription, after: SwarmStateSnapshot
+  ) -> Bool {
+    let description = application[service.name]
+    if description.members.isEmpty, description.state != .data { return false }
+    let members = description.members.isEmpty ? [service.name] : description.members
+    let empty = members.flatMap { nodesMissingServiceData(of: $0, description: application[$0], in: after) }.count
+    let running = members.flatMap(after.tasks(of:)).count(where: \.isRunning)
+    if empty == 0 { return false }
+    return description.members.isEmpty
+      ? empty == running : !service.outages.isEmpty && running - empty < description.quorum
+  }
+}

@@ -1,0 +1,208 @@
+import Applications
+import EngineTypes
+import ExperimentPlanning
+import SimBase
+import SwarmModel
+import World
+
+/// Detects requests that were sent to a task that could not answer them.
+extension OutageAnalyzer {
+  /// A health check counts as slow if a new task passes it more than this long after the task's server has started.
+  private static let healthCheckAllowance: Duration = .seconds(10)
+
+  func detectSlowHealthCheck(_ service: Measurement) -> ExperimentFinding? {
+    let wait = monitor.longestHealthWait(of: service.name)
+    if wait == .zero, !impact.hungServices.contains(service.name) { return nil }
+    let tolerance = stackEntry(of: service)?.healthCheckTolerance ?? .zero
+    // The start period keeps the time that a slow program had to start before its checks counted.
+    let startPeriod: JSON = .string(tolerance.description)
+    let interval = stackEntry(of: service)?.container.healthcheck?.interval ?? .zero
+    let manualStep =
+      interval == .zero || interval > .seconds(5)
+      ? "Check that \(service.name) tolerates a health check every 5 s: a shorter stall then gets its task replaced."
+      : nil
+    if impact.hungServices.contains(service.name), service.shortages.length > .minutes(1),
+      TaskErrorCause.parseAll(in: after?.lastError(of: service.name) ?? "").contains(.unhealthy)
+    {
+      return makeFinding(
+        .slowHealthCheck, for: service,
+        evidence: "A task of \(service.name) hung, and it took \(service.shortages.length.tenths) s to replace it.",
+        remedy: "Lower `healthcheck.interval` and `timeout`, which are 30 s each unless set, or `retries`.",
+        change: ServiceOverride(
+          ["healthcheck": ["interval": "5s", "timeout": "10s", "start_period": startPeriod]], manualStep: manualStep))
+    }
+    guard spec(of: service).task.container?.healthcheck != nil,
+      wait > plan.startupDuration(of: service.name) + Self.healthCheckAllowance
+    else { return nil }
+    return makeFinding(
+      .slowHealthCheck, for: service,
+      evidence:
+        "\(service.name) was down \(downtimeText(of: service)); for \(wait.tenths) s a new task waited for its health check.",
+      remedy: "Lower `healthcheck.interval`, and set `start_period` to the time that the program may need to start.",
+      change: ServiceOverride(["healthcheck": ["interval": "5s", "start_period": startPeriod]], manualStep: manualStep))
+  }
+
+  /// Returns a stack change that adds a health check to a service that has none. The check uses curl, so the user must
+  /// confirm that the image includes it.
+  func healthCheckOverride(for service: Measurement, addingReplica: Bool = false) -> ServiceOverride {
+    guard let entry = stackEntry(of: service), entry.container.healthcheck == nil,
+      !plan.application[service.name].role.isStore
+    else { return ServiceOverride() }
+    let routed = entry.labels.first { $0.key.hasSuffix(".loadbalancer.server.port") }?.value
+    let port = routed ?? String(entry.ports.first?.targetPort ?? 80)
+    let startPeriod = max(.seconds(30), plan.startupDuration(of: service.name) * 2)
+    let check: JSON = [
+      "test": .string("curl -f http://localhost:\(port)/"), "interval": "5s", "timeout": "5s",
+      "start_period": .string(startPeriod.description),
+    ]
+    return ServiceOverride(
+      addingReplica ? ["healthcheck": check, "deploy": ["replicas": 2]] : ["healthcheck": check],
+      movesTasks: addingReplica,
+      manualStep: "Check that this test passes in a container of \(service.name), or write one that does.")
+  }
+
+  func detectTrafficBeforeListening(_ service: Measurement) -> ExperimentFinding? {
+    let times = monitor.periodsNotListening(of: service.name)
+    if times.isEmpty { return nil }
+    var count = 0
+    var entryPoints: [String] = []
+    for (probe, losses) in zip(steady.probes, monitor.losses)
+    where !losses.isEmpty && plan.requiredServices(of: probe).contains(service.name) {
+      // The only task of a store is down until it listens, with or without a health check.
+      if probe.service != service.name, probe.routedTo != service.name, steady.replicas[service.name] == 1 { continue }
+      let early = losses.count { loss in
+        // Behind a proxy, a refused connection shows as the proxy's error.
+        (probe.service == service.name ? loss.outcome.isPortClosed : loss.outcome.isServerError)
+          && times.contains { $0.start < loss.time && loss.time <= $0.end }
+      }
+      count += early
+      if early > 0, !entryPoints.contains(probe.displayName) { entryPoints.append(probe.displayName) }
+    }
+    if count == 0 || plan.application[service.name].isSingleWriter { return nil }
+    let requests = count == 1 ? "1 request was" : "\(count) requests were"
+    let evidence = "\(requests) sent to a new task of \(service.name) before its server listened."
+    let remedy = "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed."
+    // With one replica there is no other task to take the requests meanwhile.
+    let addsReplica = steady.replicas[service.name] == 1 && spec(of: service).mode != .global
+    let change = healthCheckOverride(for: service, addingReplica: addsReplica)
+    var found = makeFinding(.earlyTraffic, for: service, evidence: evidence, remedy: remedy, change: change)
+    if change.addsReplica, let risk = plan.application.riskOfSecondTask(of: service.name) {
+      found.remedy += " Add a replica with it only if \(risk.condition)."
+      found.change.require(risk.manualStep(for: service.name))
+    }
+    found.harm = UserFacingImpact(entryPoints: entryPoints, outage: times.length, isPartial: true)
+    return found
+  }
+
+  /// Reports requests that Traefik lost while the service behind it had a serving task.
+  func detectStaleRoute(_ service: Measurement) -> ExperimentFinding? {
+    guard !service.shortages.isEmpty || !impact.events.isDisjoint(with: [.update, .other]),
+      plan.probes.contains(where: { $0.routedTo == service.name }), let entry = stackEntry(of: service),
+      !entry.labels.contains(where: { $0.key.hasSuffix(".lbswarm") && $0.value == "true" })
+    else { return nil }
+    var harm = UserFacingImpact(isPartial: steady.replicas[service.name] != 1)
+    for (probe, port) in plan.portMeasurements(in: result, dependingOn: service.name)
+    where probe.routedTo == service.name {
+      guard plan.application.facts[probe.service]?.isTraefik == true, !port.endsInOutage,
+        haveRunningTasksChanged(of: service),
+        !wasAnyServiceDown(plan.requiredServices(of: probe).filter { $0 != service.name })
+      else { continue }
+      let stale = port.outages.length - service.outages.length
+      if stale <= Self.noticeableOutage { continue }
+      harm.entryPoints.append(probe.displayName)
+      harm.outage = max(harm.outage, stale)
+    }
+    if harm.entryPoints.isEmpty { return nil }
+    var found = makeFinding(
+      .staleRoute, for: service,
+      evidence: "For \(harm.outage.tenths) s Traefik's list of the tasks of \(service.name) was out of date. "
+        + (impact.events.contains(.nodeLoss)
+          ? "It asks Swarm every 15 s, and Swarm must first mark the node down." : "It asks Swarm every 15 s."),
+      remedy: "Lower the swarm provider's `refreshSeconds`.")
+    found.harm = harm
+    // Sticky sessions need the tasks' own addresses, and a service in DNS round-robin mode has no virtual IP.
+    if entry.spec.endpoint?.mode != .dnsrr,
+      !entry.labels.contains(where: { $0.key.includes(".sticky") })
+    {
+      let label = "traefik.\(entry.labels.contains { $0.key.hasPrefix("traefik.swarm.") } ? "swarm" : "docker").lbswarm"
+      found.remedy = "Add the label `\(label)=true`, so that Traefik uses the service's virtual IP."
+      found.change = ServiceOverride(["deploy": ["labels": .object([.init(label, "true")])]])
+    }
+    return found
+  }
+
+  func detectMovedHostPort(_ service: Measurement, servicesWithClosedHostPort: [String]) -> ExperimentFinding? {
+    guard servicesWithClosedHostPort.contains(service.name), !service.endsShort, haveRunningTasksChanged(of: service)
+    else { return nil }
+    let isSafeOnEachNode = plan.application.riskOfSecondTask(of: service.name) == nil
+    let orGlobal = isSafeOnEachNode ? ", or run the service with `deploy.mode: global`" : ""
+    return makeFinding(
+      .hostPortMoved, for: service,
+      evidence: "\(service.name) publishes a port in host mode, and moved to a node that its clients do not ask.",
+      remedy: "Publish the port with `mode: ingress`\(orGlobal).")
+  }
+
+  /// Returns a finding for each noticeable outage that the given findings do not already explain.
+  func findingsForUnexplainedOutages(given findings: [ExperimentFinding]) -> [ExperimentFinding] {
+    let explained = Set(findings.filter { ![.severalWriters, .updateStuck].contains($0.kind) }.map(\.service))
+    var causes: [ExperimentFinding] = []
+    for service in result.services where service.outages.length > Self.noticeableOutage {
+      if !explained.isDisjoint(with: [service.name] + plan.application[service.name].members) { continue }
+      let evidence = "No task of \(service.name) was serving \(downtimeText(of: service)), after \(faultText)."
+      causes.append(makeFinding(.directEffect, for: service, evidence: evidence, remedy: ""))
+    }
+    for (index, port) in result.ports.enumerated() where port.outages.length > Self.noticeableOutage {
+      let required = plan.requiredServices(of: steady.probes[index])
+      if required.contains(where: { name in explained.contains(name) || causes.contains { $0.service == name } }) {
+        continue
+      }
+      causes.append(causeOfLostRequests(ofProbeAt: index, needing: required))
+    }
+    return causes
+  }
+
+  private func causeOfLostRequests(ofProbeAt index: Int, needing required: [String]) -> ExperimentFinding {
+    let port = result.ports[index]
+    let hit = result.services.first {
+      required.contains($0.name) && (!$0.shortages.isEmpty || haveRunningTasksChanged(of: $0))
+    }
+    // A command that closes a port, or scales its service to zero, is itself the cause.
+    let isClosed = scenario.isDryRun && port.endsInOutage && impact.lostNodes.isEmpty
+    guard let hit, !isClosed, !impact.events.contains(.other) || impact.events.contains(.nodeLoss) else {
+      let outcome = monitor.losses[index].first?.outcome.description ?? ""
+      var cause = ExperimentFinding(
+        kind: .directEffect, service: port.service,
+        evidence: "Requests to \(port.name) failed after \(faultText): \(outcome).")
+      cause.harm = UserFacingImpact(
+        entryPoints: [steady.probes[index].displayName], outage: port.outages.length, isEndless: port.endsInOutage,
+        isPartial: true)
+      return cause
+    }
+    if steady.probes[index].isHostMode, steady.probes[index].service == hit.name {
+      let evidence = "One node's host-mode port of \(hit.name) was closed until its task there was replaced."
+      return makeFinding(
+        .directEffect, for: hit, evidence: evidence,
+        remedy: "Let a load balancer in front of the nodes check that port.")
+    }
+    let until = impact.events.contains(.hang) ? "its health check failed" : "the other nodes learned that it was gone"
+    return makeFinding(
+      .deadTaskTraffic, for: hit, evidence: "A task of \(hit.name) got its share of requests until \(until).",
+      remedy: "Swarm cannot avoid this. Clients or a proxy that retry do not notice it.")
+  }
+
+  private var faultText: String {
+    result.performedSteps.count == 1 ? "`\(result.performedSteps[0].command)`" : "the steps of \"\(scenario.name)\""
+  }
+
+  private func haveRunningTasksChanged(of service: Measurement) -> Bool {
+    let earlier = steady.view.tasks(of: service.name).filter(\.isRunning).map(\.id)
+    guard let now = after?.tasks(of: service.name).filter(\.isRunning).map(\.id) else {
+      return !service.shortages.isEmpty
+    }
+    return Set(now) != Set(earlier)
+  }
+
+  private func wasAnyServiceDown(_ names: [String]) -> Bool {
+    result.services.contains { names.contains($0.name) && !$0.outages.isEmpty }
+  }
+}

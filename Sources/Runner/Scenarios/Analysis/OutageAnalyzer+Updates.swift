@@ -1,0 +1,83 @@
+import Applications
+import EngineTypes
+import ExperimentPlanning
+import SimBase
+import SwarmManager
+import SwarmModel
+import World
+
+/// Detects problems with rolling updates.
+extension OutageAnalyzer {
+  func detectUpdateProblem(_ service: Measurement) -> ExperimentFinding? {
+    // An update that was already paused or stuck in the captured swarm is no result of the scenario.
+    let update = after?.updates[service.name] ?? UpdateStatus()
+    guard let after, update.message != RestoredServiceState.updateMessage else { return nil }
+    let state = update.state
+    if [.paused, .rollbackStarted, .rollbackPaused, .rollbackCompleted].contains(state) {
+      let error = after.lastError(of: service.name) ?? update.message
+      var found = makeFinding(
+        .updateFailed, for: service, evidence: "The update of \(service.name) failed (\(state.apiName)): \(error).",
+        remedy: "Correct the new version"
+          + (state == .paused ? ", and set `deploy.update_config.failure_action: rollback`." : "."))
+      if impact.events.contains(.nodeLoss) {
+        found.remedy = "A node failed during the update. If the new version is sound, start the update again."
+      } else if plan.application.routes[service.name]?.routes.contains(where: { $0.port != nil }) == true {
+        found.remedy += " If it is correct, update the proxy after its backends: it may need their names at its start."
+      }
+      if state == .paused || state == .rollbackPaused {
+        found.breach = "the update of \(service.name) is paused, and never ends"
+      }
+      return found
+    }
+    return state == .updating ? detectStuckUpdate(service, in: after) : detectUpdateThatStopsFirst(service)
+  }
+
+  /// Reports a rolling update that cannot finish. Either no node can run the new task, or the new task's node went down
+  /// before the task started.
+  private func detectStuckUpdate(_ service: Measurement, in after: SwarmStateSnapshot) -> ExperimentFinding? {
+    if let lost = after.tasks(of: service.name).first(where: { $0.isBeforeRunning && !$0.isWanted }),
+      !lost.node.isEmpty, !after.readyNodeNames.contains(lost.node)
+    {
+      var found = makeFinding(
+        .updateStuck, for: service,
+        evidence: "The update of \(service.name) waits for a new task on \(lost.node), which is down.",
+        remedy: "Bring the node back, or start the update again with `docker service update --force SERVICE`.")
+      found.breach = "the update of \(service.name) never ends"
+      return found
+    }
+    let waiting = after.tasks(of: service.name).last { $0.isWanted && $0.state == "pending" }
+    guard let error = waiting?.error, TaskErrorCause.parseAll(in: error).contains(.noSuitableNode) else { return nil }
+    var found = makeFinding(
+      .updateStuck, for: service, evidence: "The update of \(service.name) never ends: \(error).",
+      remedy: "Give the new task a node that meets its constraints and reservations.")
+    if spec(of: service).update?.order == .startFirst {
+      found.remedy = "Set `deploy.update_config.order: stop-first`, so that the old task makes room for the new one."
+      found.change = .stopFirst
+    }
+    found.breach = "the update of \(service.name) never ends"
+    return found
+  }
+
+  private func detectUpdateThatStopsFirst(_ service: Measurement) -> ExperimentFinding? {
+    let description = plan.application[service.name]
+    // Two tasks at once must not write to one folder, so stop-first is right for such a service.
+    guard impact.events.contains(.update), !service.outages.isEmpty, impact.lostNodes.isEmpty,
+      spec(of: service).update?.order != .startFirst,
+      !description.isSingleWriter, description.members.isEmpty,
+      description.state != .data || description.storage == .shared
+    else { return nil }
+    let evidence =
+      "The update stopped every task of \(service.name) before a new one ran, for \(service.outages.length.tenths) s."
+    if stackEntry(of: service)?.ports.contains(where: { $0.mode == .host }) == true {
+      return makeFinding(
+        .updateStopsFirst, for: service, evidence: evidence,
+        remedyWithSecondTask:
+          "A host-mode port must be free before a new task can take it. Run the service on several nodes")
+    }
+    return makeFinding(
+      .updateStopsFirst, for: service, evidence: evidence,
+      remedyWithSecondTask:
+        "Set `deploy.update_config.order: start-first`, or update fewer replicas at a time than there are",
+      change: ServiceOverride(["deploy": ["update_config": ["order": "start-first"]]]))
+  }
+}

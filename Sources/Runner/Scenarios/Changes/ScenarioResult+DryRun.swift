@@ -1,0 +1,38 @@
+import ExperimentPlanning
+import SimBase
+import World
+
+extension ScenarioResult {
+  /// Adds what a dry run changed, and drops the findings about services that it left alone.
+  package mutating func add(_ changes: SwarmChanges) {
+    let failing = changes.servicesFailingAsBefore
+    for port in ports where failing.contains(port.service) {
+      unmeasured.append("\(port.name) is left out, as \(port.service) keeps failing without the command")
+    }
+    ports.removeAll { failing.contains($0.service) }
+    services.removeAll { failing.contains($0.name) }
+    findings.removeAll { failing.contains($0.service) }
+    let affected = Set(changes.tasks.map(\.service) + [""])
+    findings.removeAll { finding in
+      let isSettingOnly = finding.kind == .severalWriters && changes.objects.allSatisfy { $0.name != finding.service }
+      return isSettingOnly || !affected.contains(finding.service) && finding.harm.outage == .zero
+    }
+    let recoveries = (ports + services).flatMap { measure in
+      (measure.endsInOutage ? [] : measure.outages) + (measure.endsShort ? [] : measure.shortages)
+    }
+    self.changes = changes
+    self.changes?.duration = changes.duration.map { max($0, recoveries.map(\.end).max() ?? .zero) }
+    if !changes.tasks.isEmpty { hadEffect = true }
+  }
+
+  /// Hides secret values in all texts that can quote an engine's messages.
+  package mutating func hideValues(with mask: SecretMask) {
+    inconclusiveReason = inconclusiveReason.map(mask.masking(_:))
+    gaps = gaps.map(mask.masking(_:))
+    for index in findings.indices { findings[index].evidence = mask.masking(findings[index].evidence) }
+    guard var masked = changes else { return }
+    for (service, problem) in masked.problems { masked.problems[service] = mask.masking(problem) }
+    for index in masked.tasks.indices { masked.tasks[index].reason = mask.masking(masked.tasks[index].reason) }
+    changes = masked
+  }
+}

@@ -1,0 +1,408 @@
+import Applications
+import ClusterControl
+import Engine
+import EngineTypes
+import ExperimentPlanning
+import LabFiles
+import SimBase
+import SimKernel
+import World
+
+/// Performs the steps of a fault scenario on a stable cluster, and monitors the swarm until it is stable again.
+final class ScenarioExecutor {
+  /// Called once, just before the first step that is not a shell command.
+  var beforeFirstFault: (() -> Void)?
+  private let plan: ExperimentPlan
+  private let scenario: FaultScenario
+  private let steady: SteadyState
+  private let backend: any ExperimentBackend
+  private let seed: UInt64
+  private let monitor: ScenarioMonitor
+  private lazy var prompts: LabShellSessionPool = LabShellSessionPool(on: backend)
+  private var performedSteps: [ScenarioResult.PerformedStep] = []
+  private var skippedSteps: [String] = []
+  private var impact: ScenarioDisruptions = ScenarioDisruptions()
+  private var drained: Set<HostID> = []
+  /// The nodes that are drained or affected by a fault, to which the probes must not connect.
+  private var victims: Set<HostID> = []
+  /// The nodes that were not ready before the scenario.
+  private let absentNodes: Set<HostID>
+  /// Follows the swarm's specs and tasks; nil unless this is a dry run.
+  private var tracker: SwarmChangeTracker?
+  private var firstLeader: HostID?
+  /// The time at which the scenario's last step ended. If that step injected a fault with `--for`, this is the time at
+  /// which the fault will end.
+  private var busyUntil: Duration = .zero
+  /// Whether all scenario steps so far take effect immediately. If so, the run may end as soon as the swarm is stable.
+  private var hasOnlyImmediateEffects: Bool = true
+  /// Whether a scenario step other than a fault, such as a node drain or a service update, has affected the cluster.
+  private var hadEffect: Bool = false
+
+  /// The usual time for which the cluster is monitored after a scenario's last step. Monitoring ends sooner if the
+  /// swarm is stable, and lasts longer if it is still recovering.
+  private static let usualWindow: Duration = .minutes(2)
+  private static let longestRecovery: Duration = .minutes(15)
+  private static let stablePeriod: Duration = .seconds(15)
+  /// The time within which managers that have a quorum elect a leader, even after a split vote.
+  private static let electionTime: Duration = .seconds(60)
+  /// How long a node stays down in the temporary node loss scenario. This is long enough for the swarm to replace the
+  /// node's tasks.
+  private static let nodeAbsence: Duration = .seconds(60)
+  private static let rebootTime: Duration = .seconds(20)
+  /// The time allowed for the swarm to stop a drained node's tasks and start their replacements.
+  private static let drainTime: Duration = .seconds(8)
+
+  init(
+    _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on backend: any ExperimentBackend,
+    seed: UInt64
+  ) {
+    self.scenario = scenario
+    self.plan = plan
+    self.steady = steady
+    self.backend = backend
+    self.seed = seed
+    let hosts = backend.firstNodeNames.indices.map { HostID($0) }
+    let absent = plan.spec.captured == nil ? [] : steady.absentNodes(on: backend)
+    absentNodes = absent
+    let observer = hosts.first { !absent.contains($0) } ?? SteadyState.manager
+    monitor = ScenarioMonitor(of: steady, application: plan.application, on: backend, observer: observer)
+    firstLeader = monitor.replicaCounts.leader
+    victims = absent
+    if scenario.isDryRun { tracker = firstLeader.flatMap(backend.store(ofLeader:)).map(SwarmChangeTracker.init) }
+  }
+
+  func run() throws(ExperimentError) -> ScenarioResult {
+    defer {
+      monitor.stopProbes()
+      prompts.close()
+    }
+    if scenario.isDryRun, tracker == nil { throw .cannotTell("the swarm has no leader before the command") }
+    let steps = scenario.storm?.generateSteps(seed: seed, services: steady.replicas.keys) ?? scenario.steps
+    for step in steps {
+      try wait(for: step)
+      try performStep(step)
+      busyUntil = max(busyUntil, monitor.elapsed)
+    }
+    try monitorCluster { isOver }
+    var result = try monitor.finishMeasurements()
+    result.seed = seed
+    result.performedSteps = performedSteps
+    result.skippedSteps = skippedSteps
+    result.hadEffect = hadEffect || backend.haveFaultsHadEffect
+    let after = try finalSnapshot()
+    result.markAffectedServicesAndPorts(of: plan, faultAffectsAll: !impact.events.isDisjoint(with: [.update, .other]))
+    for (index, service) in result.services.enumerated() {
+      result.services[index].lostData =
+        after.map { steady.hasLostData(service, in: plan.application, after: $0) } ?? false
+    }
+    result.findings =
+      OutageAnalyzer(
+        plan: plan, scenario: scenario, steady: steady, after: after, result: result, monitor: monitor, impact: impact,
+        explain: backend.missingReplicaCauses
+      ).findings
+    if let tracker {
+      result.add(
+        tracker.changes(of: plan.application, from: steady, hasQuorum: after != nil, lostNodes: impact.lostNodes))
+    }
+    result.extendOutagesOfServicesWithDataLoss()
+    if let service = scenario.serviceToRecover {
+      monitor.stopProbes()
+      result.recovery = backend.testedRecoveryCommands(of: service)
+    }
+    return result
+  }
+
+  /// Returns the swarm's state at the end of the run, or nil if it has lost its quorum. An election that is under way
+  /// is given time to end.
+  private func finalSnapshot() throws(ExperimentError) -> SwarmStateSnapshot? {
+    let deadline = backend.now + Self.electionTime
+    var leader = monitor.replicaCounts.leader
+    if leader == nil { monitor.stopProbes() }
+    while leader == nil, backend.now < deadline {
+      try backend.advanceTime(until: backend.now + .seconds(1))
+      leader = backend.countReplicas(of: [], from: monitor.observer).leader
+    }
+    guard let leader else { return nil }
+    if let store = backend.store(ofLeader: leader) { return SwarmStateSnapshot(of: store, nodeNames: steady.nodeNames) }
+    return try? SwarmStateSnapshot(on: backend, at: leader, nodeNames: steady.nodeNames)
+  }
+
+  // MARK: Time
+
+  private var window: Duration? { scenario.window ?? plan.spec.window }
+
+  private var isOver: Bool {
+    if let window { return monitor.elapsed >= window }
+    let since = monitor.elapsed - busyUntil
+    if hasOnlyImmediateEffects, !scenario.isDryRun, since >= Self.stablePeriod,
+      monitor.elapsed - monitor.lastDisruption >= Self.stablePeriod
+    {
+      return true
+    }
+    return since >= Self.usualWindow && !monitor.isProgressing && tracker?.isBusy != true
+      || since >= Self.longestRecovery
+  }
+
+  private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
+    while !isDone() {
+      monitor.startOrMoveProbes(avoiding: victims)
+      try backend.advanceTime(until: backend.now + backend.samplingInterval)
+      monitor.sampleAvailability()
+      if scenario.isDryRun { trackChanges(at: monitor.replicaCounts.leader) }
+    }
+  }
+
+  private func trackChanges(at leader: HostID?) {
+    if let store = leader.flatMap(backend.store(ofLeader:)) { tracker?.sample(store, at: monitor.elapsed) }
+  }
+
+  private func wait(for step: FaultScenario.Step) throws(ExperimentError) {
+    try monitorCluster { monitor.elapsed >= step.time }
+    if let trigger = step.trigger {
+      let since = monitor.elapsed
+      let limit = window ?? monitor.elapsed + Self.longestRecovery
+      try monitorCluster {
+        monitor.elapsed > since && isTriggerMet(trigger, since: since) || monitor.elapsed >= limit
+      }
+      if !isTriggerMet(trigger, since: since) {
+        throw .cannotTell("\(step.origin ?? ""): what this step waits for did not happen")
+      }
+    }
+    let due = monitor.elapsed + step.delay
+    try monitorCluster { monitor.elapsed >= due }
+    if let window, monitor.elapsed >= window {
+      throw .cannotTell("\(step.origin ?? scenario.name): the scenario ends before this step; give it a longer `for`")
+    }
+  }
+
+  private func isTriggerMet(_ trigger: FaultScenario.Trigger, since: Duration) -> Bool {
+    switch trigger {
+    case .noLeader: monitor.replicaCounts.leader == nil
+    case .newLeader: monitor.replicaCounts.leader != nil && monitor.replicaCounts.leader != firstLeader
+    case .updating: monitor.replicaCounts.isUpdating
+    case .recovered: monitor.elapsed - max(since, monitor.lastDisruption) >= .seconds(2)
+    case .requestsFail: monitor.lastLoss.map { $0 > since } ?? false
+    case .below(let service, let count): monitor.servingReplicaCount(service) < count
+    }
+  }
+
+  // MARK: Steps
+
+  private func performStep(_ step: FaultScenario.Step) throws(ExperimentError) {
+    if case .command = step.action {} else { beforeFirstFault.take()?() }
+    firstLeader = monitor.replicaCounts.leader ?? firstLeader
+    do throws(ExperimentError) {
+      switch step.action {
+      case .fault(let arguments): try injectFaults(arguments)
+      case .partition: try injectFaults(partition)
+      case .drain(let selector): try drainNodes(matching: selector)
+      case .update(let stack): try updateStack(to: stack)
+      case .command(let line): try runCommand(line)
+      case .docker(let command): runPlannedCommand(command)
+      case .temporaryNodeLoss: try loseNodeTemporarily()
+      case .rollingReboot: try rebootEachNode()
+      }
+    } catch {
+      // A storm's fault may find its node down already.
+      if scenario.storm != nil, backend.failure == nil, backend.summary.skips.isEmpty {
+        return skippedSteps.append(error.reason)
+      }
+      throw .cannotTell(step.origin.map { "\($0): \(error.reason)" } ?? error.reason)
+    }
+  }
+
+  private func recordStep(_ command: String) {
+    performedSteps.append(ScenarioResult.PerformedStep(time: monitor.elapsed, command: command))
+  }
+
+  private func parseFaults(_ arguments: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
+    do { return try FaultParser.parseCommand(arguments, in: backend.faultContext) } catch {
+      throw .cannotTell("`\(arguments.joined(separator: " "))` hits nothing: \(error.reason)")
+    }
+  }
+
+  private func injectFaults(_ arguments: [String]) throws(ExperimentError) {
+    let actions = try parseFaults(arguments)
+    if let reason = FaultOutcome(of: actions, in: backend.faultContext).reason {
+      throw .cannotTell("`\(arguments.joined(separator: " "))` changes nothing: \(reason)")
+    }
+    moveProbesAway(from: actions.map(\.fault))
+    for action in actions {
+      let line =
+        FaultParser.commandText(for: action.fault, in: backend.faultContext)
+        + (action.duration.map { " --for \($0)" } ?? "")
+      recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
+      do { try backend.injectFault(action) } catch { throw .cannotTell("\(error)") }
+      busyUntil = max(busyUntil, monitor.elapsed + (action.duration ?? .zero))
+      impact.recordFault(action.fault, selectors: action.selectors, in: backend.faultContext)
+      switch action.fault {
+      case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
+      case .kill, .powerCut, .stop, .wipe, .cut, .partition: break
+      default: hasOnlyImmediateEffects = false
+      }
+    }
+  }
+
+  /// Moves the probes away from the nodes that are affected by active faults or will be affected by `upcomingFaults`.
+  private func moveProbesAway(from upcomingFaults: [Fault]) {
+    victims = drained.union(absentNodes)
+    for fault in backend.faultContext.activeFaults.map(\.fault) + upcomingFaults {
+      switch fault {
+      case .task, .fullDisk, .skew: break
+      case .partition(let some, let others):
+        func managerCount(in hosts: [HostID]) -> Int {
+          hosts.count {
+            scenario.isDryRun
+              ? backend.faultContext.role(of: $0) ?? .worker != .worker : $0.index < plan.cluster.managers
+          }
+        }
+        let minority = managerCount(in: some) > managerCount(in: others) ? others : some
+        victims.formUnion(minority)
+        impact.lostNodes.formUnion(minority.map { backend.firstNodeNames[$0.index] })
+      default: if !fault.isRemedy { victims.formUnion(fault.hosts) }
+      }
+    }
+    monitor.startOrMoveProbes(avoiding: victims)
+  }
+
+  private var partition: [String] {
+    var rng = SeededRNG(seed: seed, label: "experiment/partition")
+    let names = backend.firstNodeNames
+    let managers = plan.cluster.managers
+    let absent = Set(absentNodes.map { names[$0.index] })
+    var workers = names.dropFirst(managers).filter { !absent.contains($0) }
+    rng.shuffle(&workers)
+    let leader = names[firstLeader?.index ?? 0]
+    let minority =
+      ([leader] + names.prefix(managers).filter { $0 != leader && !absent.contains($0) }).prefix((managers - 1) / 2)
+      + workers.prefix(max(1, workers.count / 3))
+    return [FaultVerb.partition.word] + minority + ["|"] + names.filter { !minority.contains($0) }
+  }
+
+  private var manager: HostID {
+    // A drained manager still manages, and may be the only one.
+    let leader = monitor.replicaCounts.leader
+    return leader.flatMap { victims.contains($0) && !drained.contains($0) ? nil : $0 } ?? monitor.observer
+  }
+
+  private var busiestNode: String {
+    let counts = steady.view.runningTaskCounts
+    return backend.firstNodeNames.reversed().max { counts[$0, default: 0] < counts[$1, default: 0] } ?? ""
+  }
+
+  private func drainNodes(matching selector: String?) throws(ExperimentError) {
+    let hosts = try parseFaults([FaultVerb.cut.word, selector ?? busiestNode]).flatMap(\.fault.hosts)
+    drained.formUnion(hosts)
+    moveProbesAway(from: [])
+    for name in hosts.map({ backend.firstNodeNames[$0.index] }) {
+      try setAvailability("drain", ofNode: name)
+      impact.lostNodes.insert(name)
+    }
+    impact.events.insert(.drain)
+    hadEffect = true
+  }
+
+  private func setAvailability(_ availability: String, ofNode name: String) throws(ExperimentError) {
+    let id = steady.nodeNames.first { $0.value == name }?.key ?? name
+    recordStep("swarmlab docker node update --availability \(availability) \(name)")
+    try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).runDocker([
+      "node", "update", "--availability", availability, id,
+    ])
+  }
+
+  private func loseNodeTemporarily() throws(ExperimentError) {
+    let keepers = steady.replicas.keys.filter {
+      plan.application[$0].state == .data && plan.application[$0].storage == .node
+    }
+    let store = keepers.first { plan.application[$0].role.isStore } ?? keepers.first
+    let node = store.flatMap { steady.view.runningNodeNames(of: $0).first } ?? busiestNode
+    try injectFaults([plan.nodeLossVerb.word, node, "--for", Self.nodeAbsence.description])
+  }
+
+  /// Drains, reboots and reactivates the nodes one at a time, workers first, as an operator would when patching them.
+  private func rebootEachNode() throws(ExperimentError) {
+    impact.events.insert(.maintenance)
+    for (index, name) in backend.firstNodeNames.enumerated().reversed() where !absentNodes.contains(HostID(index)) {
+      try drainNodes(matching: name)
+      try waitUntilSettled(atLeast: Self.drainTime)
+      try injectFaults([
+        plan.isReal ? FaultVerb.cut.word : FaultVerb.stop.word, name, "--for", Self.rebootTime.description,
+      ])
+      try waitUntilSettled(atLeast: Self.rebootTime + .seconds(2))
+      try setAvailability(plan.cluster.nodes[index].availability, ofNode: name)
+      try waitUntilSettled(atLeast: Self.drainTime)
+      drained = []
+    }
+  }
+
+  /// Waits for a time, and then until the swarm has a leader and no task is starting.
+  private func waitUntilSettled(atLeast duration: Duration) throws(ExperimentError) {
+    let earliest = monitor.elapsed + duration
+    try monitorCluster {
+      monitor.elapsed >= earliest && monitor.replicaCounts.leader != nil && !monitor.isProgressing
+        || monitor.elapsed >= earliest + Self.usualWindow
+    }
+  }
+
+  private func updateStack(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
+    moveProbesAway(from: [])
+    let host = plan.makeCLIHost(on: backend.makeEngineClient(at: manager))
+    hadEffect = true
+    impact.events.insert(.update)
+    if let stack {
+      // A new version may begin to fail well after its update has completed.
+      hasOnlyImmediateEffects = false
+      recordStep(
+        "swarmlab docker stack deploy --detach \(stack.files.map { "-c " + $0 }.joined(separator: " ")) \(stack.name)")
+      return try host.deploy(stack)
+    }
+    for name in steady.replicas.keys {
+      recordStep("swarmlab docker service update --detach --force \(name)")
+      try host.runDocker(["service", "update", "--detach", "--force", name])
+    }
+  }
+
+  private func runPlannedCommand(_ command: PlannedDockerCommand) {
+    moveProbesAway(from: [])
+    recordStep(scenario.name)
+    let leader = firstLeader ?? manager
+    let error = command.run(on: backend.makeEngineClient(at: leader))
+    trackChanges(at: leader)
+    tracker?.recordCommand(error: error)
+    let withdrawn = (tracker?.withdrawnNodeIDs ?? []).compactMap { steady.nodeNames[$0] }
+    drained.formUnion(withdrawn.compactMap(backend.faultContext.host(named:)))
+    impact.lostNodes.formUnion(withdrawn)
+    let kind: ScenarioDisruptions.DisruptionKind = command.serviceSpecs.isEmpty ? .other : .update
+    impact.events.insert(withdrawn.isEmpty ? kind : .drain)
+    hadEffect = true
+    moveProbesAway(from: [])
+  }
+
+  /// Runs a command line in the simulated shell of a surviving manager, while monitoring continues.
+  private func runCommand(_ line: String) throws(ExperimentError) {
+    moveProbesAway(from: [])
+    recordStep(line)
+    let session = prompts.session(at: .node(backend.firstNodeNames[manager.index]))
+    var outcome: (output: [UInt8], status: Int?)?
+    backend.scheduler.startTask { outcome = session.runScript(line, timeout: Self.longestRecovery) }
+    try monitorCluster { outcome != nil }
+    hadEffect = true
+    hasOnlyImmediateEffects = false
+    impact.events.insert(monitor.replicaCounts.isUpdating ? .update : .other)
+    moveProbesAway(from: [])
+    guard let (output, status) = outcome, status != 0 else { return }
+    let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""
+    throw .cannotTell("`\(line)` \(status.map { "ended with \($0)" } ?? "did not end"): \(lastLine)")
+  }
+}
+
+extension SteadyState {
+  /// Returns the machines that are down, or are no ready members of the swarm.
+  fileprivate func absentNodes(on backend: any ExperimentBackend) -> Set<HostID> {
+    let cluster = backend.faultContext
+    let names = backend.firstNodeNames
+    let ready = Set(view.readyNodeNames)
+    let present = cluster.machines.filter { cluster.isNodeUp($0) && ready.contains(names[$0.index]) }
+    return Set(names.indices.map { HostID($0) }).subtracting(present)
+  }
+}

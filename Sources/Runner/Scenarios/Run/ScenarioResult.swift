@@ -1,0 +1,131 @@
+import ExperimentPlanning
+import SimBase
+import World
+
+/// The result of one scenario on one seed. Times are relative to the scenario's start.
+package struct ScenarioResult: Sendable, Archivable {
+  /// A step that was performed, written as a command that a user can type.
+  package struct PerformedStep: Sendable, Archivable {
+    package var time: Duration = .zero
+    package var command: String = ""
+
+    package init() {}
+    init(time: Duration, command: String) {
+      self.time = time
+      self.command = command
+    }
+
+    package mutating func archive(_ a: inout Archive) {
+      a.field(&time)
+      a.field(&command)
+    }
+  }
+
+  /// The availability measured for one port by its probe, or for one service by counting its replicas.
+  package struct AvailabilityMeasurement: Sendable, Archivable {
+    package var name: String = ""
+    package var service: String = ""
+    /// The intervals in which a port lost requests, or a service had no serving replica.
+    package var outages: [Outage] = []
+    /// Whether the last outage lasted until the end of the run.
+    package var endsInOutage: Bool = false
+    package var requests: Int = 0
+    package var lost: Int = 0
+    /// The intervals in which a service had fewer replicas than desired.
+    package var shortages: [Outage] = []
+    package var endsShort: Bool = false
+    /// Whether the fault affected this service. For a port, whether the fault affected any service that the port
+    /// depends on.
+    package var wasHit: Bool = false
+    /// Whether the service came back without its data.
+    package var lostData: Bool = false
+
+    package init() {}
+
+    init(
+      name: String, service: String, outages: [Outage] = [], endsInOutage: Bool = false, requests: Int = 0,
+      lost: Int = 0
+    ) {
+      self.name = name
+      self.service = service
+      self.outages = outages
+      self.endsInOutage = endsInOutage
+      self.requests = requests
+      self.lost = lost
+    }
+
+    package mutating func archive(_ a: inout Archive) {
+      a.field(&name)
+      a.field(&service)
+      a.field(&outages)
+      a.field(&endsInOutage)
+      a.field(&requests)
+      a.field(&lost)
+      a.field(&shortages)
+      a.field(&endsShort)
+      a.field(&wasHit)
+      a.field(&lostData)
+    }
+  }
+
+  package var seed: UInt64 = 0
+  package var performedSteps: [PerformedStep] = []
+  /// The reason for each randomly generated fault that could not be injected.
+  package var skippedSteps: [String] = []
+  /// The reason why the run is inconclusive; nil if it has a result.
+  package var inconclusiveReason: String?
+  package var window: Duration = .zero
+  package var hadEffect: Bool = false
+  package var ports: [AvailabilityMeasurement] = []
+  package var services: [AvailabilityMeasurement] = []
+  package var findings: [ExperimentFinding] = []
+  /// The commands that restored the scenario's `serviceToRecover`, as a report line.
+  package var recovery: String?
+  package var gaps: [String] = []
+  /// A report line for each entry point that could not be measured.
+  package var unmeasured: [String] = []
+  /// What a dry run changed. It is not archived, because a dry run stays in one process.
+  package var changes: SwarmChanges?
+
+  package init() {}
+
+  package init(seed: UInt64, undecided: String) {
+    self.seed = seed
+    self.inconclusiveReason = undecided
+  }
+
+  package var longestOutage: Duration { (ports + services).map(\.outages.length).max() ?? .zero }
+
+  package mutating func archive(_ a: inout Archive) {
+    a.field(&seed)
+    a.field(&performedSteps)
+    a.field(&inconclusiveReason)
+    a.field(&window)
+    a.field(&hadEffect)
+    a.field(&ports)
+    a.field(&services)
+    a.field(&findings)
+    a.field(&recovery)
+    a.field(&gaps)
+    a.field(&unmeasured)
+    a.field(&skippedSteps)
+  }
+}
+
+/// An experiment's results for one seed: a result for each scenario of each variant, in the order of the plans.
+package struct SeedResult: Sendable, Archivable {
+  package var runs: [ScenarioResult] = []
+
+  package init() {}
+
+  package mutating func archive(_ a: inout Archive) { a.field(&runs) }
+}
+
+extension FaultScenario {
+  /// Returns the downtime to compare with `--max-outage`. This is normally the total. For a rolling reboot it is the
+  /// longest single outage, because the total would depend on the number of nodes.
+  package func outageComparedWithThreshold(of measurement: ScenarioResult.AvailabilityMeasurement) -> Duration {
+    guard case .rollingReboot? = steps.first?.action else { return measurement.outages.length }
+    return measurement.outages.map { $0.end - $0.start }.max() ?? .zero
+  }
+}
