@@ -22,7 +22,7 @@ import Testing
     "an option, value or operand that is not implemented is refused",
     arguments: [
       "touch g; cp -i f g", "rm -i f", "touch -d noon f", "ls -i", "sed -z p f", "sort -M f", "uniq f g", "seq -f %g 3",
-      "grep -m many a f", "grep --color=always a f", "stat -c %i f", "dd if=f conv=ucase", "find ! -name f", "id -ug",
+      "grep -m many a f", "grep --color=always a f", "stat -c %i f", "dd if=f conv=ucase", "find -perm 644", "id -ug",
       "find -maxdepth x", "mkdir -m bad d", "read -d x a <f", "set -k", "timeout -s BAD 1 true", "whoami root",
     ])
   func notImplemented(command: String) {

@@ -151,7 +151,7 @@ struct ServerNetworkRig {
     case .write(.error, let bytes): houses[index].errors += String(decoding: bytes, as: UTF8.self)
     case .save(let path, let bytes): houses[index].files[path] = bytes
     case .exit(let code): houses[index].exit = code
-    case .echo, .ask, .balanced, .readInput: break
+    case .echo, .ask, .balanced, .readInput, .makeFolder: break
     }
   }
 

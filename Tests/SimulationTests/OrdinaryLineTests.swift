@@ -111,6 +111,7 @@ import World
       ("pidof httpd || exit 1", true), ("test -d /proc/$(cat /tmp/pid)", true), ("kill -0 $(cat /tmp/pid)", true),
       ("cat /proc/net/tcp* | grep -qi :1F90", true), ("pidof nginx", false), ("test -d /proc/999", false),
       ("curl -f localhost:8080 | od | grep -q 0", false), ("logger checking && nc -z localhost 81", false),
+      ("grep --quite root /etc/passwd", false), ("grep -b root /etc/passwd", true), ("find /tmp -nmae pid", false),
     ])
   func checksOfProcesses(check: String, passes: Bool) throws {
     let engine = try runService(script: "httpd -p 8080; sleep 1000 & echo $! > /tmp/pid; wait", check: check)
@@ -122,7 +123,8 @@ import World
     arguments: [
       ("set -e; chgrp 0 /tmp; exec httpd -f -p 80", true), ("[ -n \"$(od /etc/passwd)\" ] || exit 1; sleep 1d", true),
       ("until grep -q lo /proc/net/dev; do sleep 1; done; sleep 1d", true), ("exec crond -f", true),
-      ("set -e; chgrp 0 /tmp; curl example.com; sleep 1d", false),
+      ("set -e; chgrp 0 /tmp; curl example.com; sleep 1d", false), ("logger crashing; sleep 2; exit 3", false),
+      ("[ -n \"$(od /etc/passwd)\" ] && sleep 1d; exit 1", true),
     ])
   func startScriptsWithGaps(script: String, survives: Bool) throws {
     let engine = try runService(script: script, check: "true")

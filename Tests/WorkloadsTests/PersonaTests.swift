@@ -248,7 +248,8 @@ import Workloads
       #expect(other.step(.wake).last == .exit(0), "\(words)")
     }
     var asked = try process(.command(["sh", "-c", "v=$(tool version-of x); echo $v."]), in: image)
-    #expect(asked.step(.wake) == [.write(.output, Array(".\n".utf8)), .exit(0)])
+    let gap = ProcessAction.notModelled("tool is not modelled", isInLoopCondition: false)
+    #expect(asked.step(.wake) == [gap, .write(.output, Array(".\n".utf8)), .exit(0)])
   }
 
   @Test(

@@ -28,7 +28,7 @@ package struct ToolSyntax: Sendable {
   }
 
   private let options: [Option]
-  private let unmodelledNames: String
+  private let unmodelledNames: String?
   private let maxOperands: Int
   private let stopsAtFirstOperand: Bool
 
@@ -39,9 +39,10 @@ package struct ToolSyntax: Sendable {
   ///
   /// - Parameters:
   ///   - ignored: options, in the same notation, that change no answer in a lab. The tool never sees them.
-  ///   - notModelled: the names of further options of the real tool, to tell them from typing errors and abbreviations.
+  ///   - notModelled: the names of all further options of the real tool, to tell them from typing errors and
+  ///     abbreviations; nil if they are not listed, so that an unknown option may be either.
   package init(
-    _ list: String = "", ignored: String = "", notModelled: String = "", maxOperands: Int = .max,
+    _ list: String = "", ignored: String = "", notModelled: String? = nil, maxOperands: Int = .max,
     stopsAtFirstOperand: Bool = false
   ) {
     options =
@@ -71,9 +72,10 @@ package struct ToolSyntax: Sendable {
     }
     let remedy = names.isEmpty ? "leave it out" : "the lab supports " + names.joined(separator: " ")
     switch error {
-    case .unknown(let name): return "the option \(Self.withDashes(name)) is unknown or not modelled; \(remedy)"
+    case .unknown(let name) where unmodelledNames == nil || ["help", "version"].contains(name):
+      return "the option \(Self.withDashes(name)) is unknown or not modelled; \(remedy)"
     case .notModelled: return "\(error.text); \(remedy)"
-    case .missing, .invalidNumber, .extraOperand: return error.text
+    case .unknown, .missing, .invalidNumber, .extraOperand: return error.text
     }
   }
 
@@ -114,12 +116,13 @@ package struct ToolSyntax: Sendable {
   /// Finds an option by its name, or by a start of its long name that no other option shares.
   private func findOption(named name: String) throws(ToolArgumentError) -> Option {
     if let option = options.first(where: { $0.names.contains(name) }) { return option }
-    let refused = Self.entries(of: unmodelledNames)
+    let refused = Self.entries(of: unmodelledNames ?? "")
     if refused.contains(name[...]) { throw .notModelled("the option \(Self.withDashes(name))") }
+    guard name.count > 1 else { throw .unknown(name) }
     let candidates = options.filter { $0.names.contains { $0.hasPrefix(name) } }
-    guard name.count > 1, candidates.count == 1, !refused.contains(where: { $0.hasPrefix(name) }) else {
-      throw .unknown(name)
-    }
+    let refusedCandidates = refused.filter { $0.hasPrefix(name) }
+    guard candidates.count + refusedCandidates.count == 1 else { throw .unknown(name) }
+    if let refused = refusedCandidates.first { throw .notModelled("the option --\(refused)") }
     return candidates[0]
   }
 }

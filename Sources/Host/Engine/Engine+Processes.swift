@@ -147,7 +147,7 @@ extension Engine {
         reloadReverseProxy(of: number, at: now, into: &out)
       }
     case .notModelled(let reason, let isInLoopCondition):
-      recordGap(reason, of: owner, mayCauseFailure: true, isInLoopCondition: isInLoopCondition)
+      recordGap(reason, of: owner, isResultExamined: true, isInLoopCondition: isInLoopCondition)
     case .ranOutOfMemory:
       if let (number, _) = containerAndUsesFilesFlag(of: owner) { recordOutOfMemory(number, at: now, into: &out) }
     case .exit(let code):

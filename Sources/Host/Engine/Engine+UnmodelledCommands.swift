@@ -6,8 +6,8 @@ import Workloads
 struct ScriptGaps: Sendable {
   /// The first such thing. It is reported.
   var first: String?
-  /// The first thing that may be why the script fails.
-  var excuse: String?
+  /// The first such thing whose output or status the script got to see.
+  var examined: String?
   /// Whether it was a script's last command, which might have run for ever.
   var endedScript = false
   /// How often it was part of a loop's condition, as in `until TOOL; do sleep 1; done`.
@@ -16,7 +16,7 @@ struct ScriptGaps: Sendable {
   var hasRunAbsentCommand = false
 
   /// The reason for which a failure of the script does not count; nil if it counts.
-  var reasonToIgnoreFailure: String? { hasRunAbsentCommand ? nil : excuse }
+  var reasonToIgnoreFailure: String? { hasRunAbsentCommand ? nil : examined ?? first }
 }
 
 /// Keeps a gap of the lab from looking like a fault of the user's start script or health check.
@@ -36,12 +36,9 @@ extension Engine {
     in containerNumber: ContainerNumber
   ) -> [ProcessInput] {
     let reason = "\(name) is not modelled"
-    let isHealthCheck = owner == .probe(containerNumber)
-    // Unless a check examines the result, the status that it gets here cannot be what makes it fail.
     recordGap(
-      reason, of: owner, mayCauseFailure: !isHealthCheck || command.isResultExamined,
-      isInLoopCondition: command.isInLoopCondition)
-    if isHealthCheck { return [.ended(processID, seemsHealthy(containerNumber) ? 0 : 1)] }
+      reason, of: owner, isResultExamined: command.isResultExamined, isInLoopCondition: command.isInLoopCondition)
+    if owner == .probe(containerNumber) { return [.ended(processID, seemsHealthy(containerNumber) ? 0 : 1)] }
     if owner == .main(containerNumber) {
       if command.isLast { updateScriptGaps(of: owner) { $0.endedScript = true } }
       if goesOn(without: command, in: containerNumber) {
@@ -76,6 +73,9 @@ extension Engine {
     let gaps = memory.running[existing: containerNumber].substitutions.startScript
     guard gaps.first != nil, isMeantToKeepRunning(containerNumber) else { return nil }
     let container = disk.containers[existing: containerNumber]
+    // A script that ends in `exit 1` fails with or without its skipped steps, unless one of them chose its path.
+    let script = container.config.value.commandLine.last ?? ""
+    if gaps.examined == nil, ScriptOutline.finalExitStatus(of: script) == exitCode { return nil }
     let wouldRestart =
       container.task?.value.restartsAfterSuccess
       ?? [.always, .unlessStopped].contains(container.host.value.restartPolicy.name)
@@ -83,12 +83,12 @@ extension Engine {
   }
 
   mutating func recordGap(
-    _ reason: String, of owner: ContainerProcessKey, mayCauseFailure: Bool, isInLoopCondition: Bool
+    _ reason: String, of owner: ContainerProcessKey, isResultExamined: Bool, isInLoopCondition: Bool
   ) {
     recordUnrunnableCommand(reason: reason, of: owner)
     updateScriptGaps(of: owner) { gaps in
       gaps.first = gaps.first ?? reason
-      if mayCauseFailure { gaps.excuse = gaps.excuse ?? reason }
+      if isResultExamined { gaps.examined = gaps.examined ?? reason }
       if isInLoopCondition { gaps.loopConditionCount += 1 }
     }
   }
@@ -115,7 +115,8 @@ extension Engine {
   /// Returns the gap for which a health check may have failed; nil if its failure counts.
   func gapThatFailedHealthCheck(_ probe: HealthProbe, of containerNumber: ContainerNumber) -> String? {
     if probe.gaps.hasRunAbsentCommand || probe.process == nil { return nil }
-    if let excuse = probe.gaps.excuse { return excuse }
+    // Unless a check examines a gap's result, that gap cannot be what makes it fail.
+    if let examined = probe.gaps.examined { return examined }
     if memory.running[existing: containerNumber].substitutions.startReason != nil,
       standInBehavior(of: containerNumber) == nil
     {

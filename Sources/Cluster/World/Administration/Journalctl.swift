@@ -72,7 +72,7 @@ struct Journalctl {
     """
     u|unit= n|lines? S|since= p|priority= o|output= f|follow r|reverse b|boot q|quiet e|pager-end x|catalog l|full a|all
     no-pager utc
-    """, notModelled: "U until g grep k dmesg t identifier")
+    """, ignored: "system no-tail m|merge")
 
   init(_ command: NodeAdminCommand, bootedAt boot: Instant, at now: Instant) throws(NodeAdminCommandError) {
     let options: ParsedToolArguments = try command.parse(Self.syntax)

@@ -20,6 +20,14 @@ indirect enum FindExpression {
 struct FindExpressionParser {
   struct UsageError: Error { let message: String }
 
+  /// The other options, tests and actions of GNU's and busybox's `find`, without their dash.
+  private static let unmodelledWords: [Substring] = """
+    H L P D -help -version amin anewer atime cmin cnewer context ctime daystart execdir executable false files0-from fls
+    follow fprint fprint0 fprintf fstype gid group ignore_readdir_race ilname inum ipath iregex iwholename links lname ls
+    mount nogroup noignore_readdir_race noleaf nouser nowarn ok okdir perm printf readable regex regextype samefile true
+    uid used warn wholename writable xdev xtype
+    """.split(whereSeparator: \.isWhitespace)
+
   private(set) var depths = (min: 0, max: Int.max)
   private(set) var visitsChildrenFirst = false
   private var hasAction = false
@@ -84,8 +92,11 @@ struct FindExpressionParser {
       return test
     default:
       guard word.hasPrefix("-") else { throw UsageError(message: "paths must precede expression: '\(word)'") }
+      guard word.hasPrefix("-newer") || Self.unmodelledWords.contains(word.dropFirst()) else {
+        throw UsageError(message: "unrecognized: \(word)")
+      }
       throw UsageError(
-        message: "'\(word)' is unknown or not modelled; the lab supports -name -iname -path -type -mindepth -maxdepth "
+        message: "'\(word)' is not modelled; the lab supports -name -iname -path -type -mindepth -maxdepth "
           + "-mmin -mtime -newer -size -user -empty -prune -print -print0 -delete -exec -quit")
     }
   }

@@ -13,6 +13,21 @@ public struct ScriptOutline: Sendable {
     guard error == nil, tryAdd(parsed) else { return nil }
   }
 
+  /// Returns the status of an `exit NUMBER` that is a script's last command and depends on no condition.
+  public static func finalExitStatus(of script: String) -> Int32? {
+    var last = ParsedShellCommand.sequence(ShellParser.parseScript(script).commands)
+    while true {
+      switch last {
+      case .line(let body, _): last = body
+      case .sequence(let parts) where !parts.isEmpty: last = parts[parts.count - 1]
+      case .simple(let simple):
+        let words = simple.words.map(text)
+        return words.count == 2 && words[0] == "exit" ? Int32(words[1]) : nil
+      default: return nil
+      }
+    }
+  }
+
   private mutating func tryAdd(_ list: [ParsedShellCommand], separator: String? = nil) -> Bool {
     for (index, command) in list.enumerated() {
       if let separator, index > 0 { commands.append([separator]) }

@@ -118,11 +118,19 @@ enum DateApplet {
         format = time.isEmpty ? "%F" : "%F\(option == "I" ? "T" : " ")\(time)+00:00"
       case "R": format = "%a, %d %b %Y %H:%M:%S +0000"
       case "d":
-        let text = value
-        guard text.hasPrefix("@"), let given = Int64(text.dropFirst()), given.magnitude < 1 << 50 else {
-          return invocation.failWithError("invalid date '\(text)'")
+        guard value.hasPrefix("@") else {
+          return invocation.failWithError("the date '\(value)' is invalid or not modelled; write it as @SECONDS")
+        }
+        guard let given = Int64(value.dropFirst()), given.magnitude < 1 << 50 else {
+          return invocation.failWithError("invalid date '\(value)'")
         }
         seconds = given
+        nanosecond = 0
+      case "r":
+        guard let entry = invocation.files.entry(invocation.absolutePath(of: value)) else {
+          return invocation.failWithError("can't stat '\(value)': No such file or directory")
+        }
+        seconds = invocation.zeroSeconds + entry.modified.nanoseconds / 1_000_000_000
         nanosecond = 0
       default: break
       }
