@@ -13,6 +13,8 @@ from dockerd import Dockerd, isolate
 
 ROOT = Path("/run/remote")
 TLS_HOST = "tcp://127.0.0.1:2376"
+# A kernel may be built without IPv6.
+IPV6_HOSTS = ["tcp://[::1]:2376"] if Path("/proc/net/if_inet6").exists() else []
 SSH = """#!/usr/bin/env python3
 import os, socket, threading
 engine = socket.socket(socket.AF_UNIX)
@@ -30,9 +32,8 @@ while data := engine.recv(65536):
 def make_certificate() -> list[str]:
     """Makes one certificate for the CA, the engine and the client, and returns dockerd's flags for it."""
     request = "openssl req -x509 -newkey rsa:2048 -nodes -keyout key.pem -out cert.pem -subj /CN=test"
-    subprocess.run(
-        [*request.split(), "-addext", "subjectAltName=IP:127.0.0.1"], cwd=ROOT, check=True, capture_output=True
-    )
+    names = "subjectAltName=IP:127.0.0.1,IP:::1"
+    subprocess.run([*request.split(), "-addext", names], cwd=ROOT, check=True, capture_output=True)
     (ROOT / "ca.pem").symlink_to("cert.pem")
     return ["--tlsverify", f"--tlscacert={ROOT}/ca.pem", f"--tlscert={ROOT}/cert.pem", f"--tlskey={ROOT}/key.pem"]
 
@@ -72,7 +73,8 @@ def main() -> None:
     ROOT.mkdir(mode=0o700)
     (ROOT / "ssh").write_text(SSH)
     (ROOT / "ssh").chmod(0o755)
-    with Dockerd(flags=["-H", TLS_HOST, *make_certificate()]) as engine:
+    hosts = [f"--host={host}" for host in [TLS_HOST, *IPV6_HOSTS]]
+    with Dockerd(flags=[*hosts, *make_certificate()]) as engine:
         os.environ.update(SWARMLAB_HOME=f"{ROOT}/home", XDG_RUNTIME_DIR=str(ROOT), DOCKER_CONFIG=str(ROOT))
         os.environ.update(
             DOCKER_HOST=f"unix://{ROOT}/none", ENGINE_SOCKET=engine.socket, PATH=f"{ROOT}:{os.environ['PATH']}"
@@ -83,6 +85,8 @@ def main() -> None:
         start_crashing_service(engine)
         for variables in connections:
             check_capture(variables)
+        for host in IPV6_HOSTS:
+            check_capture({"DOCKER_HOST": host, "DOCKER_TLS_VERIFY": "1"})
     print("TLS and ssh: ok")
 
 

@@ -144,7 +144,9 @@ extension Engine {
       let result = try runInspectionTool(tool, command: command, of: containerNumber, at: now)
       guard isHealthCheck, mayMissServerProcess(tool, arguments: arguments, in: containerNumber) else { return result }
       if tool == .ps, command.isResultExamined {
-        updateScriptGaps(of: owner) { $0.excuse = $0.excuse ?? "the processes that a server starts are not modelled" }
+        updateScriptGaps(of: owner) {
+          $0.examined = $0.examined ?? "the processes that a server starts are not modelled"
+        }
       }
       return result.code == 1 ? nil : result
     } catch {
