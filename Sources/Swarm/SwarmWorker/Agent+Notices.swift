@@ -51,7 +51,7 @@ extension Agent {
       if tasks[id]?.work == .running {
         handleContainerExit(of: id, exitCode: 137, at: now, engine: &engine, into: &out)
       }
-    case .logged(let container): publishNewLogLines(of: container, engine: engine, into: &out)
+    case .logged(let container): publishNewLogLines(of: container, at: now, engine: engine, into: &out)
     case .pullProgressed, .pushed, .registryReplied, .stopped, .restarted, .output, .execStarted, .execOutput,
       .execEnded, .eventsAdded, .shutDown:
       break

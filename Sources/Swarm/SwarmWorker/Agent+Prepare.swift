@@ -92,7 +92,7 @@ extension Agent {
       let container = try engine.createContainer(containerSpec, at: now, into: &notices)
       tasks.update(id) { $0.container = container }
       byContainer[container] = id
-      addContainerToLogSubscriptions(of: id, engine: &engine, into: &out)
+      addContainerToLogSubscriptions(of: id, at: now, engine: &engine, into: &out)
       handleAndForwardEngineNotices(&notices, at: now, engine: &engine, into: &out)
       transitionTask(id, to: .ready, message: "prepared", at: now, engine: engine, into: &out)
     } catch {

@@ -79,7 +79,7 @@ public struct Agent: Sendable {
   public var heldSecrets: [SecretID] { secrets.keys }
 
   /// The earliest deadline of the session or of a task.
-  public var nextDeadline: Instant? { earliest(session.nextDeadline, deadlines.nextDeadline) }
+  public var nextDeadline: Instant? { earliest(session.nextDeadline, nextTaskDeadline) }
 
   // MARK: Inputs
 
@@ -139,8 +139,8 @@ public struct Agent: Sendable {
         out.post(.message(message))
       case .subscription(let subscription):
         engine.replaySkippedHealthChecks(upTo: now)
-        let lines = logs.beginSubscription(subscription, tasks: tasks, node: node, engine: &engine)
-        publishLogLines(lines, isDone: !subscription.selector.follow, for: subscription.id, into: &out)
+        logs.beginSubscription(subscription, tasks: tasks, engine: &engine)
+        publishQueuedLogLines(at: now, engine: engine, into: &out)
       case .unsubscription(let id): logs.endSubscription(id, engine: &engine)
       case .registered:
         logs.endAllSubscriptions(engine: &engine)
@@ -158,37 +158,39 @@ public struct Agent: Sendable {
     advanceTask(after: notice, at: now, engine: &engine, into: &out)
   }
 
-  private mutating func publishLogLines(
-    _ lines: [TaskLogLine], isDone: Bool, for subscription: UInt64, into out: inout Outbox<AgentRequestToNode>
+  private mutating func publishQueuedLogLines(
+    at now: Instant, engine: Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
-    updateSessionAndForwardActions(into: &out) {
-      $0.publishLogLines(lines, isDone: isDone, for: subscription, into: &$1)
+    for publication in logs.takePublications(at: now, node: node, engine: engine) {
+      updateSessionAndForwardActions(into: &out) {
+        $0.publishLogLines(publication.lines, isDone: publication.isDone, for: publication.subscription, into: &$1)
+      }
     }
   }
 
   /// Publishes a container's new log lines to the subscriptions that follow it.
   mutating func publishNewLogLines(
-    of container: ContainerID, engine: Engine, into out: inout Outbox<AgentRequestToNode>
+    of container: ContainerID, at now: Instant, engine: Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
-    for (subscription, lines) in logs.readNewLines(of: container, tasks: tasks, node: node, engine: engine) {
-      publishLogLines(lines, isDone: false, for: subscription, into: &out)
-    }
+    logs.queueNewLines(of: container, tasks: tasks, engine: engine)
+    publishQueuedLogLines(at: now, engine: engine, into: &out)
   }
 
   /// Adds a task's new container to the log subscriptions that match the task.
   mutating func addContainerToLogSubscriptions(
-    of id: TaskID, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
+    of id: TaskID, at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     guard let runner = tasks[id] else { return }
-    for (subscription, lines) in logs.followLogsOfNewContainer(of: runner, node: node, engine: &engine) {
-      publishLogLines(lines, isDone: false, for: subscription, into: &out)
-    }
+    logs.followLogsOfNewContainer(of: runner, engine: &engine)
+    publishQueuedLogLines(at: now, engine: engine, into: &out)
   }
 
-  /// Returns whether a task's deadline has passed. Session deadlines are separate and do not need the engine.
-  public func hasTasksDue(at now: Instant) -> Bool { deadlines.first.map { $0.instant <= now } ?? false }
+  /// Returns whether a task or its log is due. Session deadlines are separate and do not need the engine.
+  public func hasTasksDue(at now: Instant) -> Bool { nextTaskDeadline.map { $0 <= now } ?? false }
 
-  /// Resumes the tasks whose deadlines have passed.
+  private var nextTaskDeadline: Instant? { earliest(deadlines.nextDeadline, logs.nextDeadline) }
+
+  /// Resumes the tasks whose deadlines have passed, and the publishing of long logs.
   public mutating func resumeDueTasks(at now: Instant, engine: inout Engine, into out: inout Outbox<AgentRequestToNode>)
   {
     while let (_, id) = deadlines.popFirst(upTo: now) {
@@ -203,6 +205,7 @@ public struct Agent: Sendable {
       }
       runTaskLifecycleSteps(id, at: now, engine: &engine, into: &out)
     }
+    if logs.nextDeadline != nil { publishQueuedLogLines(at: now, engine: engine, into: &out) }
   }
 
   /// Performs the session's next timed action if it is due: reconnecting after a backoff, timing out a call, or sending

@@ -14,63 +14,56 @@ struct LogPublisher: Sendable {
     var next: Int
   }
 
+  /// The subscriptions that follow their logs.
   private var subscriptions = SortedMap<UInt64, LogSelector>()
   private var followers = SortedMap<ContainerID, [ContainerLogFollower]>()
+  private var backlog = LogBacklog()
 
-  /// Starts serving a subscription, and returns the existing log lines.
+  /// The time at which more queued lines may be published; nil if none wait.
+  var nextDeadline: Instant? { backlog.nextDeadline }
+
+  /// Starts serving a subscription, and queues the existing log lines.
   mutating func beginSubscription(
-    _ subscription: LogSubscription, tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: inout Engine
-  ) -> [TaskLogLine] {
+    _ subscription: LogSubscription, tasks: SortedMap<TaskID, TaskRunner>, engine: inout Engine
+  ) {
     if subscription.selector.follow { subscriptions[subscription.id] = subscription.selector }
-    var lines: [TaskLogLine] = []
+    var parts: [LogBacklog.Part] = []
     for (_, runner) in tasks where subscription.selector.matches(runner.task.value) {
-      lines += readTaskLog(
-        subscriptionID: subscription.id, selector: subscription.selector, runner: runner, node: node, engine: &engine)
+      parts += openLog(of: runner, subscriptionID: subscription.id, selector: subscription.selector, engine: &engine)
     }
-    return lines
+    backlog.add(parts, for: subscription.id)
   }
 
-  /// Adds a task's new container to the matching log subscriptions. Returns the container's existing log lines for each
-  /// of those subscriptions.
-  mutating func followLogsOfNewContainer(
-    of runner: TaskRunner, node: NodeID, engine: inout Engine
-  ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
-    var published: [(subscription: UInt64, lines: [TaskLogLine])] = []
+  /// Adds a task's new container to the matching log subscriptions, and queues its existing log lines.
+  mutating func followLogsOfNewContainer(of runner: TaskRunner, engine: inout Engine) {
     for (id, selector) in subscriptions where selector.matches(runner.task.value) {
-      published.append(
-        (id, readTaskLog(subscriptionID: id, selector: selector, runner: runner, node: node, engine: &engine)))
+      backlog.add(openLog(of: runner, subscriptionID: id, selector: selector, engine: &engine), for: id)
     }
-    return published
   }
 
-  /// Returns a container's new log lines for each subscription that follows it.
-  mutating func readNewLines(
-    of container: ContainerID, tasks: SortedMap<TaskID, TaskRunner>, node: NodeID, engine: Engine
-  ) -> [(subscription: UInt64, lines: [TaskLogLine])] {
-    var published: [(subscription: UInt64, lines: [TaskLogLine])] = []
-    guard var list = followers[container] else { return [] }
-    for index in list.indices {
-      guard let selector = subscriptions[list[index].subscription], let runner = tasks[list[index].task] else {
-        continue
-      }
-      let fresh = engine.logLines(of: container, fromLineNumber: list[index].next)
-      list[index].next = engine.nextLogLineNumber(of: container)
-      published.append(
-        (
-          list[index].subscription,
-          makeTaskLogLines(
-            from: fresh, selector: selector, runner: runner, node: node, attributes: engine.logAttributes(of: container)
-          )
-        )
-      )
+  /// Queues a container's new log lines for each subscription that follows it.
+  mutating func queueNewLines(of container: ContainerID, tasks: SortedMap<TaskID, TaskRunner>, engine: Engine) {
+    guard var list = followers[container] else { return }
+    let end = engine.nextLogLineNumber(of: container)
+    for (index, follower) in list.enumerated() where follower.next < end {
+      guard let selector = subscriptions[follower.subscription], let runner = tasks[follower.task] else { continue }
+      let part = LogBacklog.Part(
+        container: container, task: runner.task, selector: selector, numbers: follower.next..<end)
+      backlog.add([part], for: follower.subscription)
+      list[index].next = end
     }
     followers[container] = list
-    return published
+  }
+
+  /// Removes and returns the queued lines that may be published now.
+  mutating func takePublications(at now: Instant, node: NodeID, engine: Engine) -> [LogBacklog.Publication] {
+    backlog.takeBatches(at: now, node: node, engine: engine, isFollowing: subscriptions.contains)
   }
 
   /// Ends a subscription, and stops following its containers.
   mutating func endSubscription(_ id: UInt64, engine: inout Engine) {
     subscriptions[id] = nil
+    backlog.remove(subscription: id)
     for container in followers.keys {
       let kept = followers[existing: container].filter { $0.subscription != id }
       for _ in kept.count..<followers[existing: container].count { engine.removeLogFollower(of: container) }
@@ -81,37 +74,23 @@ struct LogPublisher: Sendable {
   /// Ends all subscriptions when the session ends, because a new leader does not know them.
   mutating func endAllSubscriptions(engine: inout Engine) {
     for id in subscriptions.keys { endSubscription(id, engine: &engine) }
+    backlog = LogBacklog()
   }
 
-  private mutating func readTaskLog(
-    subscriptionID id: UInt64, selector: LogSelector, runner: TaskRunner, node: NodeID, engine: inout Engine
-  ) -> [TaskLogLine] {
+  /// Returns the existing lines of a task's log, if it has one, and follows it if the selector asks for that.
+  private mutating func openLog(
+    of runner: TaskRunner, subscriptionID id: UInt64, selector: LogSelector, engine: inout Engine
+  ) -> [LogBacklog.Part] {
     guard let container = runner.container else { return [] }
     var selection = ContainerLogFilter()
-    selection.output = selector.output
-    selection.error = selector.error
     selection.tail = selector.tail
     selection.since = selector.since
-    guard let log = try? engine.readLog(of: .id(container), selection: selection) else { return [] }
+    guard let numbers = try? engine.logLineNumberRange(of: .id(container), selection: selection) else { return [] }
     if selector.follow {
       engine.addLogFollower(of: container)
-      let follower = ContainerLogFollower(subscription: id, task: runner.task.value.id, next: log.next)
+      let follower = ContainerLogFollower(subscription: id, task: runner.task.value.id, next: numbers.upperBound)
       followers[container, default: []].append(follower)
     }
-    return makeTaskLogLines(
-      from: log.lines, selector: selector, runner: runner, node: node, attributes: engine.logAttributes(of: container))
-  }
-
-  private func makeTaskLogLines(
-    from lines: [LogLine], selector: LogSelector, runner: TaskRunner, node: NodeID,
-    attributes: Labels
-  ) -> [TaskLogLine] {
-    lines.filter { $0.stream == .output ? selector.output : selector.error }.map { line in
-      var published = TaskLogLine(
-        runner.task.value, node: node, at: line.instant, isError: line.stream == .error,
-        text: line.text + (line.isWhole ? "\n" : ""))
-      published.attributes = attributes
-      return published
-    }
+    return [LogBacklog.Part(container: container, task: runner.task, selector: selector, numbers: numbers)]
   }
 }
