@@ -87,6 +87,7 @@ let package = Package(
     module("Swarm", "SwarmStore", ["SwarmModel"]),
     module("Swarm", "SwarmManager", ["Addresses", "SwarmStore"]),
     module("Swarm", "SwarmWorker", ["Engine", "SwarmModel"]),
+    module("Swarm", "Causes", ["EngineTypes"]),
 
     module("Cluster", "Builder", ["Archives", "Workloads"]),
     module("Cluster", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"]),
@@ -95,7 +96,7 @@ let package = Package(
     module("Cluster", "Invariants", ["World"]),
     module("Cluster", "Timeline", ["World"]),
     module("Cluster", "Simulation", ["Invariants", "Timeline"]),
-    module("Cluster", "Explain", ["Simulation"]),
+    module("Cluster", "Explain", ["Causes", "Simulation"]),
     module("Cluster", "Chaos", ["Simulation"]),
 
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
@@ -137,7 +138,7 @@ let package = Package(
     module(
       "Runner", "Applications", ["Builder", "Capture", "EmbeddedFiles", "Personas", "SwarmModel"],
       exclude: ["images.yml"]),
-    module("Runner", "ExperimentPlanning", ["Applications", "LabFiles", "Timeline"]),
+    module("Runner", "ExperimentPlanning", ["Applications", "Causes", "LabFiles", "Timeline"]),
     module("Runner", "Scenarios", ["ExperimentPlanning"]),
     module("Runner", "ExperimentReports", ["Scenarios"]),
     module("Runner", "Experiment", ["ExperimentReports"]),

@@ -1,3 +1,4 @@
+import Causes
 import SimBase
 import Testing
 
@@ -124,7 +125,7 @@ import Testing
     let lines = report.summary(width: 100).split(separator: "\n")
     #expect(lines[0].hasPrefix("No verdict"))
     #expect(lines[1] == "Losing the node of db takes shop.test down until it returns.")
-    #expect(report.causes.allSatisfy { $0.finding.service != "s_db" || $0.finding.change.isEmpty })
+    #expect(report.causes.allSatisfy { $0.finding.service != "s_db" || $0.finding.remedy.change.isEmpty })
     #expect(report.markdown.includes("- Losing the node of db takes shop.test down until it returns."))
   }
 
@@ -142,7 +143,7 @@ import Testing
     let stack = "services:\n  x: {image: nginx, deploy: {placement: {constraints: [node.labels.web == yes]}}}"
     let report = try TestExperiment(stack, Self.smallCluster + ["--fault", "kill worker2", "--for", "25s"])
       .run(tryingRemedies: true)
-    #expect(report.kinds.first == "single-replica" && report.causes[0].finding.remedy.includes("did not help"))
+    #expect(report.kinds.first == "single-replica" && report.causes[0].finding.remedy.advice.includes("did not help"))
     #expect(!report.overrideFile(checkedWith: TestExperiment.simulate).includes("replicas"))
   }
 

@@ -1,3 +1,4 @@
+import Causes
 import SimBase
 import Testing
 
@@ -66,7 +67,8 @@ import Testing
     #expect(!file.applied.includes("replicas"))
     #expect(file.comments.includes("replicas: 2"))
     #expect(file.comments.includes(condition))
-    #expect(report.causes.first { $0.finding.kind == .singleReplica }?.finding.remedy.includes(condition) == true)
+    #expect(
+      report.causes.first { $0.finding.kind == .singleReplica }?.finding.remedy.advice.includes(condition) == true)
   }
 
   @Test("a second replica of a stateless image is applied") func statelessReplicaIsApplied() throws {
@@ -78,7 +80,7 @@ import Testing
   @Test("start-first has the condition of a second replica") func startFirstNeedsEvidence() throws {
     let report = try TestExperiment(Self.stack("image: me/x"), Self.smallCluster).run(only: "rolling update")
     let finding = try #require(report.causes.first { $0.finding.kind == .updateStopsFirst }?.finding)
-    #expect(finding.remedy.includes("if the program can run twice"))
-    #expect(finding.change.manualStep?.includes("if the program can run twice") == true)
+    #expect(finding.remedy.advice.includes("if the program can run twice"))
+    #expect(finding.remedy.manualStep?.includes("if the program can run twice") == true)
   }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Causes
 import InProcessBackend
 import SimBase
 

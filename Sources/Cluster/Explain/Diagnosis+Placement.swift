@@ -1,3 +1,4 @@
+import Causes
 import SimBase
 import SwarmManager
 import SwarmModel
@@ -20,59 +21,76 @@ extension Diagnosis {
     }
     guard let stuck else { return }
     let obstacles = swarm.placementObstacles(for: [stuck])[0].sorted { $0.filter.rawValue < $1.filter.rawValue }
-    for obstacle in obstacles { addCause(obstacle.message) }
-    if stuck.nodeID == nil, let version = stuck.specVersion, version < service.specVersion {
-      addCause(
-        "A pending task is older than the service's last update. Swarm stops retrying such a task, even if a node "
-          + "fits later.")
-      let doesNodeFit = obstacles.reduce(0) { $0 + $1.nodes.count } < swarm.store.nodes.count
-      if doesNodeFit { suggestUpdate(of: service, flags: "--force") }
-    }
-    let placement = stuck.spec.placement
+    let reservation = smallerReservation(for: service, tasks: tally, in: swarm)
+    let scaleDowns = scaleDowns(of: service, tasks: tally)
     for obstacle in obstacles {
-      let nodes = obstacle.nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }
-      switch obstacle.filter {
-      case .ready:
-        let fitting = nodes.filter(PlacementConstraint.parseIgnoringErrors(placement).areAllSatisfied)
-        diagnoseMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.machineExists))
-        for node in fitting.filter({ $0.spec.availability != .active }).prefix(2) {
-          suggestUpdate(of: node, flags: "--availability", "active", in: swarm)
-        }
-      case .constraint:
-        for text in placement?.constraints ?? [] {
-          guard let constraint = try? PlacementConstraint(text), !constraint.isSatisfiedByNode(nodes[0]) else {
-            continue
-          }
-          let prefix = "node.labels."
-          if constraint.key.hasPrefix(prefix), constraint.op == .equal {
-            let label = "\(constraint.key.dropFirst(prefix.count))=\(constraint.value)"
-            suggestUpdate(of: nodes[0], flags: "--label-add", label, in: swarm)
-          }
-          suggestUpdate(of: service, flags: "--constraint-rm", text)
-        }
-      case .resource: suggestSmallerReservation(for: service, tasks: tally, in: swarm)
-      case .maxReplicas:
-        suggestUpdate(
-          of: service, flags: "--replicas-max-per-node", String((tally.desired + nodes.count - 1) / nodes.count))
-      case .plugin:
-        if stuck.spec.logDriver != nil { suggestUpdate(of: service, flags: "--log-driver", "json-file") }
-        for mount in stuck.spec.container?.mounts ?? [] where mount.volumeOptions?.driver != nil {
-          suggestUpdate(of: service, flags: "--mount-rm", mount.target)
-        }
-      case .platform:
-        // Naming the image again makes the client read its platforms again.
-        if let image = stuck.spec.container?.image { suggestUpdate(of: service, flags: "--image", image) }
-      case .hostPort, .volumes: break
+      var (kind, remedies) = cause(of: obstacle, for: stuck, of: service, desiredCount: tally.desired, in: swarm)
+      if kind == .insufficientResources, !reservation.change.isEmpty {
+        remedies = [.update(service.name, reservation.change)]
       }
+      let nodes = obstacle.nodes.map { swarm.nodeName(of: $0.id) }.sorted()
+      add(kind, of: .service(service.name, on: nodes), obstacle.message, remedies: remedies + scaleDowns)
+    }
+    if stuck.nodeID == nil, let version = stuck.specVersion, version < service.specVersion {
+      let doesNodeFit = obstacles.reduce(0) { $0 + $1.nodes.count } < swarm.store.nodes.count
+      add(
+        .taskNotRetried, of: service,
+        "A pending task is older than the service's last update. Swarm stops retrying such a task, even if a node "
+          + "fits later.", remedies: doesNodeFit ? [.forceUpdate(service.name)] : [])
+    }
+    for obstacle in obstacles where obstacle.filter == .ready {
+      let fitting = obstacle.nodesInOrder.filter(
+        PlacementConstraint.parseIgnoringErrors(stuck.spec.placement).areAllSatisfied)
+      diagnoseMachines(fitting.compactMap { swarm.host(of: $0.id) }.filter(world.machineExists))
+    }
+    if obstacles.contains(where: { $0.filter == .resource }) {
+      for evidence in reservation.evidence { add(.insufficientResources, of: service, evidence) }
     }
   }
 
-  /// Suggests a smaller resource reservation for the service, found by halving the reservation until all tasks fit.
-  private mutating func suggestSmallerReservation(
+  private func cause(
+    of obstacle: PlacementObstacle, for task: SwarmTask, of service: Service, desiredCount: Int,
+    in swarm: SwarmDashboardRowBuilder
+  ) -> (kind: Cause.Kind, remedies: [Remedy]) {
+    let nodes = obstacle.nodesInOrder
+    switch obstacle.filter {
+    case .ready:
+      let fitting = nodes.filter(PlacementConstraint.parseIgnoringErrors(task.spec.placement).areAllSatisfied)
+      let inactive = fitting.filter { $0.spec.availability != .active }.prefix(2)
+      return (.nodeUnavailable, inactive.map { update(of: $0, flags: "--availability", "active", in: swarm) })
+    case .constraint:
+      var remedies: [Remedy] = []
+      for text in task.spec.placement?.constraints ?? [] {
+        guard let constraint = try? PlacementConstraint(text), !constraint.isSatisfiedByNode(nodes[0]) else { continue }
+        let prefix = "node.labels."
+        if constraint.key.hasPrefix(prefix), constraint.op == .equal {
+          let label = "\(constraint.key.dropFirst(prefix.count))=\(constraint.value)"
+          remedies.append(update(of: nodes[0], flags: "--label-add", label, in: swarm))
+        }
+        remedies.append(.update(service.name, .removeConstraint(text)))
+      }
+      return (.unsatisfiedConstraints, remedies)
+    case .maxReplicas:
+      let limit = (desiredCount + nodes.count - 1) / nodes.count
+      return (.maxReplicasPerNode, [.update(service.name, .maxReplicasPerNode(limit))])
+    case .plugin:
+      let volumes = (task.spec.container?.mounts ?? []).filter { $0.volumeOptions?.driver != nil }
+      let logging: [ServiceChange] = task.spec.logDriver == nil ? [] : [.logDriver("json-file")]
+      return (.missingPlugin, (logging + volumes.map { .removeMount(at: $0.target) }).map { .update(service.name, $0) })
+    // Naming the image again makes the client read its platforms again.
+    case .platform: return (.unsupportedPlatform, [.update(service.name, .image(task.spec.container?.image ?? ""))])
+    case .resource: return (.insufficientResources, [])
+    case .hostPort: return (.hostPortInUse, [])
+    case .volumes: return (.noSuitableNode, [])
+    }
+  }
+
+  /// Finds a smaller resource reservation for the service, by halving the reservation until all tasks fit.
+  private func smallerReservation(
     for service: Service, tasks tally: ServiceTaskSummary, in swarm: SwarmDashboardRowBuilder
-  ) {
+  ) -> (change: ServiceChange, evidence: [String]) {
     let task = service.spec.value.task
-    guard let reserved = task.resources?.reservations else { return }
+    guard let reserved = task.resources?.reservations else { return (ServiceChange(), []) }
     let free = swarm.store.nodes.values.map(\.value)
       .filter {
         !$0.isDownOrDrained && $0.spec.availability == .active
@@ -90,20 +108,28 @@ extension Diagnosis {
       if amount == reserved[keyPath: field] { return nil }
       return amount < least ? 0 : amount
     }
-    var flags: [String] = []
+    var change = ServiceChange()
+    var evidence: [String] = []
     if let memory = largestReservationThatFitsAllTasks(forResource: \.memoryBytes, minimum: 8 << 20) {
       let most = (free.map(\.memoryBytes).max() ?? 0) >> 20
-      addCause(
+      evidence.append(
         "Its tasks reserve \(reserved.memoryBytes >> 20) MiB each; other services leave \(most) MiB on a node at most.")
-      flags += ["--reserve-memory", "\(memory >> 20)M"]
+      change = .reserveMemory(mebibytes: memory >> 20)
     }
     if let cpus = largestReservationThatFitsAllTasks(forResource: \.nanoCPUs, minimum: 10_000_000) {
       let each = Double(reserved.nanoCPUs) / 1e9
       let most = Double(free.map(\.nanoCPUs).max() ?? 0) / 1e9
-      addCause("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")
-      flags += ["--reserve-cpu", "\(Double(cpus / 10_000_000) / 100)"]
+      evidence.append("Its tasks reserve \(each) CPUs each; other services leave \(most) on a node at most.")
+      change = change + .reserveCPUs(Double(cpus / 10_000_000) / 100)
     }
-    if flags.isEmpty { flags = reserved.generic.flatMap { ["--generic-resource-rm", $0.kind] } }
-    if !flags.isEmpty { suggestDockerCommand(["service", "update", "--detach"] + flags + [service.name]) }
+    if change.isEmpty { change = reserved.generic.reduce(change) { $0 + .removeGenericResource($1.kind) } }
+    return (change, evidence)
+  }
+}
+
+extension PlacementObstacle {
+  /// The nodes in the order in which remedies choose them: workers first.
+  fileprivate var nodesInOrder: [Node] {
+    nodes.sorted { ($0.role.rawValue, $0.hostname) < ($1.role.rawValue, $1.hostname) }
   }
 }

@@ -1,5 +1,5 @@
+import Causes
 import Engine
-import EngineTypes
 import SimBase
 import SimKernel
 import SwarmManager
@@ -26,7 +26,7 @@ extension Diagnosis {
         "Task \(name) is \(task.status.state.apiName)\(node.map { " on \($0)" } ?? ""), and its desired state is "
         + "\(task.desiredState.apiName)\(error). \(state)"
     }
-    if tally.desired == 0 { addCause("It is scaled to 0 replicas.") }
+    if tally.desired == 0 { add(.scaledToZero, of: service, "It is scaled to 0 replicas.") }
     let hosts = Set(tally.wanted.compactMap { $0.nodeID.flatMap(swarm.host) }).filter(world.machineExists).sorted()
     let isShort = !tally.isFull || service.hasUnfinishedUpdate
     diagnoseMachines(hosts.filter { isShort || !world[$0].isUp })
@@ -36,12 +36,23 @@ extension Diagnosis {
     if !tally.isFull { diagnoseWaitingTasks(of: service, tasks: tally) }
   }
 
-  mutating func suggestUpdate(of service: Service, flags: String...) {
-    suggestDockerCommand(["service", "update", "--detach"] + flags + [service.name])
+  /// Adds a cause that concerns a service, and whose remedies are changes to it.
+  mutating func add(
+    _ kind: Cause.Kind, of service: Service, _ evidence: String, changes: ServiceChange..., remedies: [Remedy] = []
+  ) {
+    add(kind, of: .service(service.name), evidence, remedies: changes.map { .update(service.name, $0) } + remedies)
   }
 
-  private mutating func suggestRollback(of service: Service) {
-    if service.previousSpec != nil { suggestDockerCommand(["service", "rollback", "--detach", service.name]) }
+  private func rollbacks(of service: Service) -> [Remedy] {
+    service.previousSpec == nil ? [] : [.run([.docker(["service", "rollback", "--detach", service.name])])]
+  }
+
+  /// Returns the remedies that scale a service down to the tasks that have room.
+  func scaleDowns(of service: Service, tasks tally: ServiceTaskSummary) -> [Remedy] {
+    if service.spec.value.mode.isGlobal { return [] }
+    // Tasks may hold the addresses that their nodes need, so that none of them runs.
+    let counts = [tally.successful.count, tally.wanted.count { $0.status.state > .pending } / 2]
+    return counts.filter { $0 > 0 }.map { .update(service.name, .replicas($0), cost: .lastResort) }
   }
 
   private mutating func diagnoseUpdate(of service: Service, tasks tally: ServiceTaskSummary) {
@@ -52,19 +63,21 @@ extension Diagnosis {
     let config = (isRollback ? spec.rollback : spec.update) ?? UpdateConfig()
     let done = tally.successful.count { $0.spec == spec.task }
     let progress = "\(done) of \(tally.desired) tasks are new"
+    let rollbacks = rollbacks(of: service)
     if status.state == .paused || status.state == .rollbackPaused {
-      addCause("Its \(word) is paused, and goes on only with another update; \(progress): \(status.message).")
+      let evidence = "Its \(word) is paused, and goes on only with another update; \(progress): \(status.message)."
+      add(.updateFailed, of: service, evidence, remedies: rollbacks)
     } else if let next = tally.wanted.first(where: { $0.spec == spec.task && $0.status.state < .running }) {
-      addCause("Its \(word) waits for a new task to run, which is \(next.status.state.apiName); \(progress).")
+      let evidence = "Its \(word) waits for a new task to run, which is \(next.status.state.apiName); \(progress)."
+      add(next.isStuck ? .updateStuck : .updateInProgress, of: service, evidence, remedies: rollbacks)
     } else if config.delay > .zero, done < tally.desired {
-      addCause("Its \(word) waits \(config.delay) after every \(config.parallelism) of its tasks; \(progress).")
-      suggestUpdate(of: service, flags: "--update-delay", "0s")
+      let evidence = "Its \(word) waits \(config.delay) after every \(config.parallelism) of its tasks; \(progress)."
+      add(.updateInProgress, of: service, evidence, changes: .updateDelay(.zero), remedies: rollbacks)
     } else {
-      addCause("Its \(word) watches the new tasks for \(config.monitor ?? .seconds(5)); \(progress).")
-      suggestUpdate(of: service, flags: "--update-monitor", "5s")
+      let evidence = "Its \(word) watches the new tasks for \(config.monitor ?? .seconds(5)); \(progress)."
+      add(.updateInProgress, of: service, evidence, changes: .updateMonitor(.seconds(5)), remedies: rollbacks)
     }
     diagnoseActiveFaults { if case .registry = $0 { true } else { false } }
-    suggestRollback(of: service)
   }
 
   /// Diagnoses a service's tasks that failed or exited. Tasks with an outdated spec are ignored. If the service has its
@@ -80,96 +93,80 @@ extension Diagnosis {
         && (!tally.isFull || world.now - task.timestamp < .minutes(1))
     }
     var groups = SortedMap<String, [SwarmTask]>()
-    for task in ended { groups[failureMessage(of: task, in: swarm), default: []].append(task) }
-    for (error, tasks) in groups.prefix(5) {
+    for task in ended { groups[failure(of: task, in: swarm).text, default: []].append(task) }
+    for (text, tasks) in groups.prefix(5) {
       let nodes = Set(tasks.compactMap { $0.nodeID.map(swarm.nodeName) }).sorted()
-      let what = error.isEmpty ? "the program ended with exit code 0, and a service's must keep running" : error
-      addCause("\(tasks.count) of its last tasks ended on \(nodes.englishList): \(what).")
-      suggestRemedies(forError: error, of: service, in: swarm)
+      let kinds = failure(of: tasks[0], in: swarm).kinds
+      var remedies = kinds.contains(.missingBindSource) ? bindMountRemedies(for: tasks[0], of: service, in: swarm) : []
+      // Changes that weaken the service come after a rollback.
+      remedies += rollbacks(of: service)
+      if kinds.contains(.unhealthy) { remedies.append(.update(service.name, .removeHealthCheck)) }
+      if kinds.contains(.loggingDriver) { remedies.append(.update(service.name, .logDriver("json-file"))) }
+      let evidence = "\(tasks.count) of its last tasks ended on \(nodes.englishList): \(text)."
+      add(kinds.first ?? .tasksFail, of: .service(service.name, on: nodes), evidence, remedies: remedies)
+      if kinds.contains(.missingImage) { diagnoseActiveFaults { if case .registry = $0 { true } else { false } } }
+      if kinds.contains(.diskFull) { diagnoseActiveFaults { if case .fullDisk = $0 { true } else { false } } }
+      if kinds.contains(.killed) { diagnoseMemoryLimit(of: service) }
     }
     if ended.isEmpty || tally.wanted.count(where: { !$0.status.state.isTerminal }) >= tally.desired { return }
     if let policy = spec.task.restart, policy.condition != .any || policy.maxAttempts ?? 0 > 0 {
       let limit = policy.maxAttempts.flatMap { $0 > 0 ? ", at most \($0) attempts" : nil } ?? ""
-      addCause("Its restart policy (\(policy.condition.apiName)\(limit)) makes no new task.")
-      suggestUpdate(of: service, flags: "--force")
+      let evidence = "Its restart policy (\(policy.condition.apiName)\(limit)) makes no new task."
+      add(.notRestarted, of: service, evidence, remedies: [.forceUpdate(service.name)])
     }
   }
 
-  /// Returns the reason why a task failed. The container's health status is checked too, because a container that was
-  /// stopped for failing its health check may exit with code 0.
-  private func failureMessage(of task: SwarmTask, in swarm: SwarmDashboardRowBuilder) -> String {
-    guard task.status.error.isEmpty, let host = task.nodeID.flatMap(swarm.host), world.machineExists(host),
-      let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description })
-    else { return task.status.error }
-    return container.health?.status.text == "unhealthy" ? "it was stopped as an unhealthy container" : ""
+  /// Returns why a task ended. The container's health status is checked too, because a container that was stopped for
+  /// failing its health check may exit with code 0.
+  private func failure(of task: SwarmTask, in swarm: SwarmDashboardRowBuilder) -> (kinds: [Cause.Kind], text: String) {
+    if !task.status.error.isEmpty { return (Cause.Kind.all(inTaskError: task.status.error), task.status.error) }
+    guard let host = task.nodeID.flatMap(swarm.host), world.machineExists(host),
+      let container = world[host].engine.containers.first(where: { $0.task?.value.taskID == task.id.description }),
+      container.health?.status == .unhealthy
+    else { return ([.programEnds], "the program ended with exit code 0, and a service's must keep running") }
+    return ([.unhealthy], "it was stopped as an unhealthy container")
   }
 
-  private mutating func suggestRemedies(forError error: String, of service: Service, in swarm: SwarmDashboardRowBuilder)
+  private func bindMountRemedies(for task: SwarmTask, of service: Service, in swarm: SwarmDashboardRowBuilder)
+    -> [Remedy]
   {
-    let errorCauses = TaskErrorCause.parseAll(in: error)
-    // Repairs of the cluster come before a rollback, and changes that weaken the service after it.
-    for cause in errorCauses {
-      switch cause {
-      case .missingImage: diagnoseActiveFaults { if case .registry = $0 { true } else { false } }
-      case .diskFull: diagnoseActiveFaults { if case .fullDisk = $0 { true } else { false } }
-      case .missingBindSource: suggestBindMountRemedies(forError: error, of: service, in: swarm)
-      default: break
-      }
+    let mounts = (task.spec.container?.mounts ?? []).filter {
+      $0.kind == .bind && task.status.error.includes($0.source)
     }
-    suggestRollback(of: service)
-    for cause in errorCauses {
-      switch cause {
-      case .unhealthy: suggestUpdate(of: service, flags: "--no-healthcheck")
-      case .loggingDriver: suggestUpdate(of: service, flags: "--log-driver", "json-file")
-      case .killed: diagnoseMemoryLimit(of: service)
-      default: break
-      }
+    let constraints = PlacementConstraint.parseIgnoringErrors(task.spec.placement)
+    let nodes = swarm.store.nodes.values.map(\.value).filter {
+      !$0.isDownOrDrained && constraints.areAllSatisfied(by: $0)
     }
-  }
-
-  private mutating func suggestBindMountRemedies(
-    forError error: String, of service: Service, in swarm: SwarmDashboardRowBuilder
-  ) {
-    let task = service.spec.value.task
-    let paths = (task.container?.mounts ?? []).filter { $0.kind == .bind && error.includes($0.source) }
-    let nodes = swarm.store.nodes.values.map(\.value)
-      .filter { !$0.isDownOrDrained && PlacementConstraint.parseIgnoringErrors(task.placement).areAllSatisfied(by: $0) }
-      .map {
-        swarm.nodeName(of: $0.id)
-      }
-      .sorted()
-    if nodes.count <= 10 { suggestRemedy(nodes.map { .command(on: $0, ["mkdir", "-p"] + paths.map(\.source)) }) }
-    for mount in paths { suggestUpdate(of: service, flags: "--mount-rm", mount.target) }
+    let names = nodes.map { swarm.nodeName(of: $0.id) }.sorted()
+    let creation = Remedy.run(names.map { .on($0, ["mkdir", "-p"] + mounts.map(\.source)) }, cost: .keepsSettings)
+    return ((1...10).contains(nodes.count) ? [creation] : [])
+      + mounts.map { .update(service.name, .removeMount(at: $0.target)) }
   }
 
   private mutating func diagnoseMemoryLimit(of service: Service) {
     guard let limit = service.spec.value.task.resources?.limits?.memoryBytes, limit > 0 else { return }
-    addCause("Its memory is limited to \(limit >> 20) MiB; a program that needs more is killed with exit code 137.")
-    suggestUpdate(of: service, flags: "--limit-memory", "0")
+    let evidence =
+      "Its memory is limited to \(limit >> 20) MiB; a program that needs more is killed with exit code 137."
+    add(.killed, of: service, evidence, changes: .removeMemoryLimit)
   }
 
   private mutating func diagnoseWaitingTasks(of service: Service, tasks tally: ServiceTaskSummary) {
-    let waits: [(TaskState, String)] = [
-      (.new, "for an address: one of its networks has none left"), (.preparing, "for the image, volumes and networks"),
-      (.ready, "for the restart delay, or for the task that it replaces to stop"),
-      (.starting, "for the container to start and to pass its health check"),
-    ]
-    for (state, reason) in waits {
+    func diagnose(_ state: TaskState, as kind: Cause.Kind, _ reason: String, remedies: [Remedy] = []) {
       let count = tally.wanted.count { $0.status.state == state }
-      if count > 0 { addCause("\(count) \(count == 1 ? "task waits" : "tasks wait") \(reason).") }
+      if count == 0 { return }
+      add(kind, of: service, "\(count) \(count == 1 ? "task waits" : "tasks wait") \(reason).", remedies: remedies)
     }
-    if tally.wanted.contains(where: { $0.status.state == .ready }), service.spec.value.task.restartDelay > .minutes(1) {
-      addCause("Its restart delay is \(service.spec.value.task.restartDelay).")
-      suggestUpdate(of: service, flags: "--restart-delay", "5s")
-    }
-    if tally.wanted.contains(where: { $0.status.state == .starting }) {
-      suggestUpdate(of: service, flags: "--no-healthcheck")
-    }
-    let hasNoRoom = tally.wanted.contains { $0.isStuck || $0.status.state == .new }
-    if !hasNoRoom || service.spec.value.mode.isGlobal { return }
-    // Tasks may hold the addresses that their nodes need, so that none of them runs.
-    for count in [tally.successful.count, tally.wanted.count { $0.status.state > .pending } / 2] where count > 0 {
-      suggestDockerCommand(["service", "scale", "--detach", "\(service.name)=\(count)"])
+    diagnose(
+      .new, as: .noAddress, "for an address: one of its networks has none left",
+      remedies: scaleDowns(of: service, tasks: tally))
+    diagnose(.preparing, as: .taskStarting, "for the image, volumes and networks")
+    diagnose(.ready, as: .taskStarting, "for the restart delay, or for the task that it replaces to stop")
+    diagnose(
+      .starting, as: .taskStarting, "for the container to start and to pass its health check",
+      remedies: [.update(service.name, .removeHealthCheck)])
+    let delay = service.spec.value.task.restartDelay
+    if tally.wanted.contains(where: { $0.status.state == .ready }), delay > .minutes(1) {
+      add(.restartDelay, of: service, "Its restart delay is \(delay).", changes: .restartDelay(.seconds(5)))
     }
   }
 }

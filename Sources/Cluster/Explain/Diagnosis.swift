@@ -1,3 +1,4 @@
+import Causes
 import SimBase
 import SimKernel
 import SwarmModel
@@ -6,15 +7,14 @@ import SwarmStore
 import Timeline
 import World
 
-/// The diagnosis of a service, task or node: its state, the causes, and remedies to try, the least invasive first.
+/// The diagnosis of a service, task or node: its state, and the causes with their remedies.
 ///
 /// This file covers machines and the quorum; `+Service` and `+Placement` cover the rest.
 struct Diagnosis {
   var kind: String = "node"
   var name: String = ""
   var state: String = ""
-  private(set) var causes: [String] = []
-  private(set) var remedies: [[SuggestedFixStep]] = []
+  private(set) var causes: [Cause] = []
   let world: World
   /// The name of the manager node on which the suggested `docker` commands should be run.
   private var manager: String?
@@ -34,17 +34,31 @@ struct Diagnosis {
     }
   }
 
-  mutating func addCause(_ cause: String) { if !causes.contains(cause) { causes.append(cause) } }
-  mutating func suggestRemedy(_ steps: [SuggestedFixStep]) { if !remedies.contains(steps) { remedies.append(steps) } }
-
-  /// Adds a remedy that runs `docker` with these arguments on the leader. Does nothing if there is no leader.
-  mutating func suggestDockerCommand(_ arguments: [String]) {
-    if let manager { suggestRemedy([.command(on: manager, ["docker"] + arguments)]) }
+  /// The remedies of all causes, the cheapest first. Those for a manager run on the leader, or are left out without one.
+  var remedies: [Remedy] {
+    var distinct: [Remedy] = []
+    for var remedy in causes.flatMap(\.remedies) {
+      if remedy.commands.contains(where: { $0.place == .anyManager }) {
+        guard let manager else { continue }
+        remedy.commands = remedy.commands.map { $0.place == .anyManager ? .on(manager, $0.words) : $0 }
+      }
+      if !distinct.contains(remedy) { distinct.append(remedy) }
+    }
+    return Remedy.Cost.allCases.flatMap { cost in distinct.filter { $0.cost == cost } }
   }
 
-  mutating func suggestUpdate(of node: Node, flags: String..., in swarm: SwarmDashboardRowBuilder) {
+  /// Adds a cause. If it is known already, only its remedies are added.
+  mutating func add(_ kind: Cause.Kind, of subject: Cause.Subject, _ evidence: String, remedies: [Remedy] = []) {
+    if let known = causes.firstIndex(where: { ($0.kind, $0.subject, $0.evidence) == (kind, subject, evidence) }) {
+      causes[known].remedies += remedies
+    } else {
+      causes.append(Cause(kind, of: subject, evidence: evidence, remedies: remedies))
+    }
+  }
+
+  func update(of node: Node, flags: String..., in swarm: SwarmDashboardRowBuilder) -> Remedy {
     let isUnique = swarm.store.nodes.values.count { $0.value.hostname == node.hostname } == 1
-    suggestDockerCommand(["node", "update"] + flags + [isUnique ? node.hostname : node.id.description])
+    return .run([.docker(["node", "update"] + flags + [isUnique ? node.hostname : node.id.description])])
   }
 
   // MARK: Nodes
@@ -65,54 +79,59 @@ struct Diagnosis {
     diagnoseMachines([host])
     if let swarm { diagnoseQuorum(of: swarm) }
     if world[host].isUp, world[host].localState == .inactive, !world[host].hasEncryptedKeys {
-      suggestJoiningSwarm(host, swarm: swarm)
+      let evidence = "Its engine is not part of a swarm: it has left, was never joined, or has lost its disk."
+      add(.notInSwarm, of: .nodes([name]), evidence, remedies: waysIntoSwarm(for: host, swarm: swarm))
     }
     guard let swarm, let node = Self.swarmNode(of: host, in: swarm) else { return }
     state = "Node \(name) is a \(node.role.apiName): \(node.status.state.apiName), \(node.spec.availability.apiName)."
     if node.status.state != .ready {
-      addCause("The leader has it as \(node.status.state.apiName): \(node.status.message).")
+      add(
+        .nodeUnavailable, of: .nodes([name]),
+        "The leader has it as \(node.status.state.apiName): \(node.status.message).")
       // The cause of the missing heartbeats may be on the managers' side.
       diagnoseMachines(managerHosts(of: swarm))
     }
     if node.spec.availability != .active {
-      addCause("Its availability is \(node.spec.availability.apiName), so it gets no new tasks.")
-      suggestUpdate(of: node, flags: "--availability", "active", in: swarm)
+      add(
+        .nodeUnavailable, of: .nodes([name]),
+        "Its availability is \(node.spec.availability.apiName), so it gets no new tasks.",
+        remedies: [update(of: node, flags: "--availability", "active", in: swarm)])
     }
   }
 
-  private mutating func suggestJoiningSwarm(_ host: HostID, swarm: SwarmDashboardRowBuilder?) {
-    addCause("Its engine is not part of a swarm: it has left, was never joined, or has lost its disk.")
-    let leader = manager.flatMap(world.host(named:))
-    guard let leader, let token = swarm?.store.cluster?.value.joinTokens.worker else {
-      if swarm == nil {
-        suggestRemedy([.command(on: name, ["docker", "swarm", "init", "--advertise-addr", world[host].ip])])
-      }
-      return
+  private func waysIntoSwarm(for host: HostID, swarm: SwarmDashboardRowBuilder?) -> [Remedy] {
+    guard let swarm else {
+      return [.run([.on(name, ["docker", "swarm", "init", "--advertise-addr", world[host].ip])])]
     }
+    guard let leader = manager.flatMap(world.host(named:)), let token = swarm.store.cluster?.value.joinTokens.worker
+    else { return [] }
     let address = "\(world[leader].ip):\(SwarmNode.managerPort)"
-    suggestRemedy([.command(on: name, ["docker", "swarm", "join", "--token", token, address])])
+    return [.run([.on(name, ["docker", "swarm", "join", "--token", token, address])])]
   }
 
-  /// Adds causes and remedies for the machines that are off, stopped, locked or affected by a fault.
+  /// Adds causes for the machines that are off, stopped, locked or affected by a fault.
   mutating func diagnoseMachines(_ hosts: [HostID]) {
     let off = hosts.filter { !world.isPoweredOn($0) }.map(world.name)
     if !off.isEmpty {
-      addCause("\(off.englishList) \(off.count == 1 ? "is" : "are") switched off.")
-      suggestRemedy([.chaos(["restart"] + off)])
+      let evidence = "\(off.englishList) \(off.count == 1 ? "is" : "are") switched off."
+      add(.nodeOff, of: .nodes(off), evidence, remedies: [Self.chaos(["restart"] + off)])
     }
     for host in hosts where world.isPoweredOn(host) {
       let name = world.name(of: host)
+      let node = Cause.Subject.nodes([name])
       if !world[host].isUp {
-        addCause("The Docker engine of \(name) is stopped; `journalctl -u docker` there says why.")
-        suggestRemedy([.command(on: name, ["systemctl", "start", "docker"])])
+        add(
+          .engineStopped, of: node, "The Docker engine of \(name) is stopped; `journalctl -u docker` there says why.",
+          remedies: [.run([.on(name, ["systemctl", "start", "docker"])], cost: .keepsSettings)])
       } else if world[host].localState == .locked {
-        addCause("\(name) is locked: `docker swarm unlock` there needs the swarm's unlock key.")
+        add(.nodeLocked, of: node, "\(name) is locked: `docker swarm unlock` there needs the swarm's unlock key.")
       } else if world[host].localState == .inactive, world[host].hasEncryptedKeys {
-        addCause(
+        add(
+          .nodeLocked, of: node,
           "\(name) still has its swarm's encrypted state: restart its engine, then run `docker swarm unlock` there. "
             + "`docker swarm init` or `join` would erase that state.")
       } else if case .error(let reason) = world[host].localState {
-        addCause("\(name) cannot get into its swarm: \(reason).")
+        add(.notInSwarm, of: node, "\(name) cannot get into its swarm: \(reason).")
       }
     }
     let involved = Set(hosts)
@@ -124,12 +143,19 @@ struct Diagnosis {
     for active in faults.prefix(5) {
       let left = active.until.map { ", and ends in \(($0 - world.now).seconds) s" } ?? ""
       let commandText = FaultParser.commandText(for: active.fault, in: world)
-      addCause("The fault `\(commandText)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).")
-      suggestRemedy([.chaos(["heal", active.id.description])])
+      let isLastOfSeveral = faults.count > 1 && active.id == faults.prefix(5).last?.id
+      let targets = [active.id.description] + (isLastOfSeveral ? ["all"] : [])
+      add(
+        .injectedFault, of: .nodes(active.fault.hosts.map(world.name)),
+        "The fault `\(commandText)` (\(active.id)) has lasted \((world.now - active.since).seconds) s\(left).",
+        remedies: targets.map { Self.chaos(["heal", $0]) })
     }
-    if faults.count > 5 { addCause("\(faults.count - 5) more faults last: `swarmlab chaos ls` lists them.") }
-    if faults.count > 1 { suggestRemedy([.chaos(["heal", "all"])]) }
+    if faults.count > 5 {
+      add(.injectedFault, of: .swarm, "\(faults.count - 5) more faults last: `swarmlab chaos ls` lists them.")
+    }
   }
+
+  private static func chaos(_ words: [String]) -> Remedy { .run([.swarmlab(["chaos"] + words)], cost: .keepsSettings) }
 
   // MARK: The quorum
 
@@ -145,15 +171,20 @@ struct Diagnosis {
     if running.count > count / 2, let leader = running.first(where: { world[$0].isLeading }) {
       return manager = world.name(of: leader)
     }
-    addCause(
-      "The swarm has no leader, so nothing is scheduled or changed: a quorum is \(count / 2 + 1) of \(count) managers "
-        + "that reach each other, and \(running.count) \(running.count == 1 ? "runs" : "run").")
-    diagnoseMachines(hosts)
-    guard let survivor = running.first else { return }
-    if world[survivor].hasEncryptedKeys {
-      return addCause("Autolock is on, so `--force-new-cluster` would fail and stop its manager. Bring managers back.")
+    let isAutolocked = running.first.map { world[$0].hasEncryptedKeys } ?? false
+    let newClusters = running.prefix(isAutolocked ? 0 : 1).map { survivor in
+      let words = ["docker", "swarm", "init", "--force-new-cluster", "--advertise-addr", world[survivor].ip]
+      return Remedy.run([.on(world.name(of: survivor), words)], cost: .lastResort)
     }
-    let arguments = ["docker", "swarm", "init", "--force-new-cluster", "--advertise-addr", world[survivor].ip]
-    suggestRemedy([.command(on: world.name(of: survivor), arguments)])
+    add(
+      .lostQuorum, of: .swarm,
+      "The swarm has no leader, so nothing is scheduled or changed: a quorum is \(count / 2 + 1) of \(count) managers "
+        + "that reach each other, and \(running.count) \(running.count == 1 ? "runs" : "run").", remedies: newClusters)
+    diagnoseMachines(hosts)
+    if isAutolocked {
+      add(
+        .autolock, of: .swarm,
+        "Autolock is on, so `--force-new-cluster` would fail and stop its manager. Bring managers back.")
+    }
   }
 }

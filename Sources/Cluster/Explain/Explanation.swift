@@ -1,3 +1,4 @@
+import Causes
 import Engine
 import EngineTypes
 import SimBase
@@ -9,7 +10,8 @@ public struct Explanation {
   private let diagnosis: Diagnosis
   private var isHealthy: Bool = false
   private var outlook: String
-  private var steps: [SuggestedFixStep] = []
+  /// The remedies that have worked when applied in this order; empty if none has.
+  package private(set) var remedies: [Remedy] = []
 
   /// Explains the service, task or node with this name or ID. The simulation is not changed.
   ///
@@ -27,7 +29,7 @@ public struct Explanation {
       isHealthy = wait == .zero
       outlook = isHealthy ? "Nothing needs doing." : "It needs no help: left alone, \(goal) after \(wait.seconds) s."
     } else if let (found, wait) = trials.findWorkingRemedy(among: diagnosis.remedies) {
-      steps = found
+      remedies = found
       outlook = "This helps. In a copy of the lab, \(goal) \(wait.seconds) s later:"
     } else if trials.isExhausted {
       outlook = "The lab is too busy to try every remedy in a copy; none that was tried has helped."
@@ -38,16 +40,20 @@ public struct Explanation {
   }
 
   /// Returns the causes of the named service's, task's or node's state, without testing any remedy.
-  public static func causes(of name: String, in world: World) -> [String] {
+  package static func causes(of name: String, in world: World) -> [Cause] {
     (try? ExplanationSubject(name, in: world)).map { Diagnosis(of: $0, in: world).causes } ?? []
   }
 
   /// The explanation in the JSON format that docs/reference/rewind.md describes.
   public var json: JSON {
-    [
+    let steps = remedies.flatMap(\.commands).map { step -> JSON in
+      ["node": step.node.map(JSON.string) ?? .null, "words": .array(step.words.map(JSON.string))]
+    }
+    return [
       "kind": .string(diagnosis.kind), "name": .string(diagnosis.name), "healthy": .bool(isHealthy),
-      "state": .string(diagnosis.state), "causes": .array(diagnosis.causes.map(JSON.string)),
-      "outlook": .string(outlook), "steps": .array(steps.map(\.json)),
+      "state": .string(diagnosis.state), "causes": .array(diagnosis.causes.map { .string($0.evidence) }),
+      "outlook": .string(outlook), "steps": .array(steps), "findings": .array(diagnosis.causes.map(\.json)),
+      "stackSettings": remedies.map(\.change).reduce(ServiceChange(), +).settings,
     ]
   }
 }

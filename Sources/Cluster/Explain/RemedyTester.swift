@@ -1,26 +1,8 @@
+import Causes
 import EngineTypes
 import SimBase
 import Simulation
 import World
-
-/// One command in a fix that `swarmlab explain` suggests.
-enum SuggestedFixStep: Equatable {
-  case chaos([String])
-  case command(on: String, [String])
-  case wait(Duration)
-
-  /// The step as a JSON object: `words` is the command line, and `node` is the node to run it on, or `null` if the step
-  /// is a swarmlab subcommand.
-  var json: JSON {
-    let (node, arguments): (JSON, [String]) =
-      switch self {
-      case .chaos(let arguments): (.null, ["chaos"] + arguments)
-      case .command(let node, let arguments): (.string(node), arguments)
-      case .wait(let duration): (.null, ["wait", "\(duration.seconds)s"])
-      }
-    return ["node": node, "words": .array(arguments.map(JSON.string))]
-  }
-}
 
 /// Tests suggested fixes, each in a copy of the simulation. A fix works if the affected service or node becomes healthy
 /// and stays healthy.
@@ -47,22 +29,20 @@ struct RemedyTester {
   ///
   /// A fix may fail but reveal another cause of the problem. That fix is then tested again in combination with each fix
   /// for the new cause.
-  mutating func findWorkingRemedy(among remedies: [[SuggestedFixStep]]) -> (
-    steps: [SuggestedFixStep], recovery: Duration
-  )? {
-    var queue = remedies
+  mutating func findWorkingRemedy(among remedies: [Remedy]) -> (steps: [Remedy], recovery: Duration)? {
+    var queue = remedies.map { [$0] }
     var seen = remedies
     while !queue.isEmpty, trialsLeft > 0, !isExhausted, !isCancelled() {
       let steps = queue.removeFirst()
       trialsLeft -= 1
-      let (recovery, world) = simulateRemedy(steps)
+      let (recovery, world) = simulateRemedy(steps.flatMap(\.commands))
       if let recovery { return (steps, recovery) }
       guard let world else { continue }
       let uncovered = Diagnosis(of: subject, in: world).remedies.filter { !seen.contains($0) }
       seen += uncovered
       // Managers that come back need time to elect a leader.
-      let pause: [SuggestedFixStep] = if case .chaos? = steps.last { [.wait(.minutes(1))] } else { [] }
-      queue += uncovered.map { steps + pause + $0 }
+      let pause: [Remedy] = steps.last?.commands.last?.place == .lab ? [.run([.swarmlab(["wait", "60s"])])] : []
+      queue += uncovered.map { steps + pause + [$0] }
     }
     return nil
   }
@@ -71,7 +51,7 @@ struct RemedyTester {
   ///
   /// In the result, `recovery` is how long the service or node took to become healthy, or nil if it did not. `world` is
   /// the final state of the copy, or nil if a step failed or the test was cancelled.
-  mutating func simulateRemedy(_ steps: [SuggestedFixStep]) -> (recovery: Duration?, world: World?) {
+  mutating func simulateRemedy(_ steps: [RemedyCommand]) -> (recovery: Duration?, world: World?) {
     var copy = start
     func countHandledSimulationEvents() -> Int { Int(copy.world.handledEvents - start.world.handledEvents) }
     defer { eventsLeft -= countHandledSimulationEvents() }
@@ -95,19 +75,18 @@ struct RemedyTester {
 
 extension Simulation {
   /// Performs one step of a remedy and returns whether it succeeded. A command runs on its node, as with `docker exec`.
-  fileprivate mutating func tryPerformRemedyStep(_ step: SuggestedFixStep) -> Bool {
-    switch step {
-    case .chaos(let arguments): return (try? injectFault(arguments)) != nil
-    case .wait(let duration):
+  fileprivate mutating func tryPerformRemedyStep(_ step: RemedyCommand) -> Bool {
+    guard let node = step.node else {
+      if step.words[0] == "chaos" { return (try? injectFault(Array(step.words.dropFirst()))) != nil }
+      guard step.words[0] == "wait", let duration = Duration(go: step.words[1]) else { return false }
       advance(by: duration)
       return true
-    case .command(let node, let arguments):
-      let laptop = world.laptop
-      let config = ["Cmd": .array(arguments.map(JSON.string)), "AttachStdout": true] as JSON
-      guard let id = (try? sendJSONRequest("POST", "/containers/\(node)/exec", config, at: laptop))?.json["Id"].string,
-        (try? sendJSONRequest("POST", "/exec/\(id)/start", [:], at: laptop, timeout: .minutes(1))) != nil
-      else { return false }
-      return (try? sendJSONRequest("GET", "/exec/\(id)/json", at: laptop))?.json["ExitCode"].int == 0
     }
+    let laptop = world.laptop
+    let config = ["Cmd": .array(step.words.map(JSON.string)), "AttachStdout": true] as JSON
+    guard let id = (try? sendJSONRequest("POST", "/containers/\(node)/exec", config, at: laptop))?.json["Id"].string,
+      (try? sendJSONRequest("POST", "/exec/\(id)/start", [:], at: laptop, timeout: .minutes(1))) != nil
+    else { return false }
+    return (try? sendJSONRequest("GET", "/exec/\(id)/json", at: laptop))?.json["ExitCode"].int == 0
   }
 }

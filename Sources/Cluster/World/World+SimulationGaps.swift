@@ -8,7 +8,9 @@ import SwarmStore
 extension World {
   /// Describes the Docker features that the lab uses but swarmlab does not simulate. Each line names one feature and
   /// the objects that use it.
-  public var unmodelled: [String] {
+  public var unmodelled: [String] { unmodelled(includingStandIns: true) }
+
+  public func unmodelled(includingStandIns: Bool) -> [String] {
     var gaps = hosts.flatMap { self[$0].engine.gaps }
     for (server, instant) in missingServers where now - instant < .minutes(5) {
       gaps.append(
@@ -35,7 +37,9 @@ extension World {
       }
     }
     var subjects: SortedMap<String, SortedMap<String, Bool>> = [:]
-    for gap in gaps { subjects[gap.text, default: [:]][gap.subject] = true }
+    for gap in gaps where includingStandIns || gap.text != UnsimulatedFeature.standIn {
+      subjects[gap.text, default: [:]][gap.subject] = true
+    }
     return subjects.map { text, names in
       names.keys.prefix(5).joined(separator: ", ") + (names.count > 5 ? " and \(names.count - 5) more" : "") + ": "
         + text

@@ -1,8 +1,8 @@
+import Causes
 import Engine
 import EngineTypes
 import ExperimentPlanning
 import Explain
-
 import Scenarios
 import SimBase
 import SimKernel
@@ -26,19 +26,14 @@ extension InProcessBackend: ExperimentBackend {
   package var faultContext: any FaultInjectableCluster { simulation.world }
   package var samplingInterval: Duration { .milliseconds(200) }
 
-  package var unmodelled: [String] { simulation.world.unmodelled }
+  package var unmodelled: [String] { simulation.world.unmodelled(includingStandIns: false) }
 
-  package func missingReplicaCauses(of service: String) -> [String] {
+  package func missingReplicaCauses(of service: String) -> [Cause] {
     Explanation.causes(of: service, in: simulation.world)
   }
 
-  package func testedRecoveryCommands(of service: String) -> String? {
-    let steps = (try? Explanation(of: service, in: simulation))?.json["steps"].array ?? []
-    let commands = steps.map { step in
-      let words = (step["words"].array ?? []).compactMap(\.string).joined(separator: " ")
-      return step["node"].string.map { "`\(words)` on \($0)" } ?? "`swarmlab \(words)`"
-    }
-    return commands.isEmpty ? nil : "In a trial, this restored the service: \(commands.joined(separator: ", then "))."
+  package func testedRecoveryCommands(of service: String) -> [RemedyCommand] {
+    (try? Explanation(of: service, in: simulation))?.remedies.flatMap(\.commands) ?? []
   }
 
   package var haveFaultsHadEffect: Bool {

@@ -1,3 +1,4 @@
+import Causes
 import EngineTypes
 import ExperimentPlanning
 import OSSupport
@@ -14,8 +15,8 @@ extension RealSwarmBackend: ExperimentBackend {
   package var runsRealPrograms: Bool { true }
   package var unmodelled: [String] { [] }
 
-  package func missingReplicaCauses(of service: String) -> [String] { [] }
-  package func testedRecoveryCommands(of service: String) -> String? { nil }
+  package func missingReplicaCauses(of service: String) -> [Cause] { [] }
+  package func testedRecoveryCommands(of service: String) -> [RemedyCommand] { [] }
 
   package func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError) {
     try faults.applyFaults([timedFault])

@@ -1,5 +1,6 @@
 import Applications
 import ArgumentParser
+import Causes
 import EngineTypes
 import ExperimentPlanning
 import InProcessBackend
@@ -88,7 +89,7 @@ struct RunExperimentShardCommand: ParsableCommand {
         )
       }
       if seeds.allSatisfy({ results[$0] != nil }) { return seeds.compactMap { results[$0] } }
-      if results.isEmpty, TaskErrorCause.parseAll(in: lastError ?? "").contains(.missingImage) { break }
+      if results.isEmpty, Cause.Kind.all(inTaskError: lastError ?? "").contains(.missingImage) { break }
     }
     throw .undecided(
       "the job did not deliver all seeds: \(lastError ?? "its logs could not be read"). Every node needs the image \(image): "

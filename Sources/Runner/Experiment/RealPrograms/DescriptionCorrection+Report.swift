@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import ClusterControl
 import EngineTypes
 import ExperimentPlanning
@@ -29,7 +30,7 @@ extension ExperimentReport {
       sections: sections.filter { !$0.lines.isEmpty },
       json: .array(zip(corrections, descriptions).map { $0.json(description: $1) }),
       inapplicableAssumptions: Set(plans.flatMap { $0.images.assumptions + $0.supplies.bindAssumptions }))
-    for index in causes.indices where !causes[index].finding.change.isEmpty {
+    for index in causes.indices where !causes[index].finding.remedy.change.isEmpty {
       causes[index].trial = .notTried(reason: "remedies are tried only in the simulator.")
     }
   }

@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import ClusterControl
 import EngineTransport
 import EngineTypes
@@ -15,7 +16,8 @@ package protocol ExperimentBackend: ClusterBackend {
   var samplingInterval: Duration { get }
   /// Whether any fault so far has stopped, delayed or refused something. Always true if the backend cannot know.
   var haveFaultsHadEffect: Bool { get }
-  /// A line for each feature that the cluster uses and the simulator does not model.
+  /// A line for each feature that the cluster uses and the simulator does not model. Stand-ins for images are left
+  /// out, since a report has a section on them.
   var unmodelled: [String] { get }
   /// Whether the containers run the user's programs, which may speak TLS.
   var runsRealPrograms: Bool { get }
@@ -23,10 +25,10 @@ package protocol ExperimentBackend: ClusterBackend {
   /// Waits until an instant. Throws if the backend has failed or the user has interrupted the experiment.
   func advanceTime(until instant: Instant) throws(ExperimentError)
   /// Returns the reasons why a service lacks replicas, as `swarmlab explain` reports them. Empty on real engines.
-  func missingReplicaCauses(of service: String) -> [String]
-  /// Returns the commands with which `swarmlab explain` has restored a service in a copy of the cluster, as a report
-  /// line. Returns nil if it found none, and on real engines.
-  func testedRecoveryCommands(of service: String) -> String?
+  func missingReplicaCauses(of service: String) -> [Cause]
+  /// Returns the commands with which `swarmlab explain` has restored a service in a copy of the cluster.
+  /// Empty if it found none, and on real engines.
+  func testedRecoveryCommands(of service: String) -> [RemedyCommand]
   func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError)
   /// Counts the working replicas of each service that are reachable from the `observer` node.
   func countReplicas(of services: [String], from observer: HostID) -> ReplicaCounts

@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import DockerCLI
 import EngineTypes
 import Personas
@@ -144,7 +145,7 @@ package struct ExperimentPlan: Sendable {
   }
 
   /// Returns a copy of this plan that runs the given scenarios. The changes are applied to its stacks.
-  package func applying(_ changes: [(service: String, change: ServiceOverride)], scenarios: [FaultScenario])
+  package func applying(_ changes: [(service: String, change: ServiceChange)], scenarios: [FaultScenario])
     throws(ExperimentError)
     -> ExperimentPlan
   {

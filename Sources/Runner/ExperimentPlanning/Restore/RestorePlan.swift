@@ -1,5 +1,6 @@
 import Applications
 import Capture
+import Causes
 import Engine
 import EngineTypes
 import OSSupport
@@ -100,7 +101,7 @@ package struct RestorePlan: Sendable {
 
   /// Returns the node labels that a remedy's constraints need, on the nodes where the service runs. A service that is
   /// new gets the last active node.
-  package func labels(pinning service: String, by change: ServiceOverride) -> [ExperimentSpec.NodeLabel] {
+  package func labels(pinning service: String, by change: ServiceChange) -> [ExperimentSpec.NodeLabel] {
     let ids = services.first { $0.name == service }?.tasks.filter(\.isRunning).map(\.node) ?? []
     let holders =
       ids.isEmpty

@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import EngineTypes
 import ExperimentPlanning
 import Scenarios
@@ -14,7 +15,7 @@ extension ExperimentReport {
 
   /// Tries each remedy that changes a critical service, worst finding first, and drops those that do not help.
   package mutating func testRemedies(with simulate: PlanSimulator) {
-    let candidates = causes.indices.filter { !causes[$0].finding.change.isEmpty && isCritical(causes[$0]) }
+    let candidates = causes.indices.filter { !causes[$0].finding.remedy.change.isEmpty && isCritical(causes[$0]) }
     var batch: [(causeIndex: Int, setup: RemedyTrial.Setup)] = []
     for (rank, index) in candidates.sorted(by: { causes[$1].finding.harm < causes[$0].finding.harm }).enumerated() {
       let finding = causes[index].finding
@@ -24,7 +25,7 @@ extension ExperimentReport {
         causes[index].trial = .notTried(reason: "remedies are tried only in the simulator.")
       } else if section.plan.application.facts[finding.service]?.service.isCaptured == true {
         causes[index].trial = .notTried(reason: "a remedy changes a stack file; give the service's file with -c.")
-      } else if finding.change.addsReplica, description.state == .data, description.storage != .shared {
+      } else if finding.remedy.change.replicaCount != nil, description.state == .data, description.storage != .shared {
         causes[index].trial = .splitsData
       } else if rank >= Self.trialLimit {
         causes[index].trial = .notTried(reason: "only the \(Self.trialLimit) worst findings are.")
@@ -48,7 +49,7 @@ extension ExperimentReport {
       let trial = RemedyTrial(setup, results: results.prefix(setup.runs.count).flatMap { $0 })
       results = results.dropFirst(setup.runs.count)
       causes[index].trial = trial
-      if case .didNotHelp = trial { causes[index].finding.remedy = trial.text }
+      if trial.hasFailed { causes[index].finding.remedy = Remedy().advising(trial.text) }
     }
   }
 
@@ -60,7 +61,7 @@ extension ExperimentReport {
     var repeats: [(causeIndex: Int, plan: SeededPlan)] = []
     for (index, cause) in causes.enumerated().prefix(Self.trialLimit) {
       let section = sections[cause.sectionIndex]
-      guard [.tasksFail, .updateFailed, .updateStuck].contains(cause.finding.kind), cause.finding.change.isEmpty,
+      guard [.tasksFail, .updateFailed, .updateStuck].contains(cause.finding.kind), cause.trial == nil,
         isCritical(cause), !section.plan.isReal, section.plan.application[cause.finding.service].state != .data
       else { continue }
       var scenario = section.scenario
@@ -69,7 +70,7 @@ extension ExperimentReport {
       repeats.append((index, SeededPlan(plan, seed: cause.seed)))
     }
     for (index, runs) in zip(repeats.map(\.causeIndex), simulate(repeats.map(\.plan))) {
-      causes[index].recovery = runs.first?.recovery
+      causes[index].recoveryCommands = runs.first?.recovery ?? []
     }
   }
 
@@ -88,12 +89,12 @@ extension ExperimentReport {
     for cause in listed.sorted(by: { $1.finding.harm < $0.finding.harm }) {
       guard let service = plan.application.facts[cause.finding.service]?.service else { continue }
       var alone = plan.emptyOverrideFile(forStack: service.stackName)
-      alone.add(cause.finding.change, toService: service.shortName)
+      alone.add(cause.finding.remedy.change, toService: service.shortName)
       let obstacle =
         if service.stackName != stack {
-          "It belongs to the stack \(service.stackName)." + (cause.finding.change.manualStep.map { " " + $0 } ?? "")
+          "It belongs to the stack \(service.stackName)." + (cause.finding.remedy.manualStep.map { " " + $0 } ?? "")
         } else {
-          cause.finding.change.manualStep
+          cause.finding.remedy.manualStep
             ?? plan.rollingUpdateFailure(afterApplying: accepted + [cause.finding], simulate: simulate)
         }
       notes += ["", cause.finding.evidence, cause.trial?.text ?? ""]
@@ -103,7 +104,7 @@ extension ExperimentReport {
           + alone.text.split(separator: "\n").drop { $0.hasPrefix("version:") }.map { "  " + $0 }
       } else {
         accepted.append(cause.finding)
-        file.add(cause.finding.change, toService: service.shortName)
+        file.add(cause.finding.remedy.change, toService: service.shortName)
       }
     }
     let files = plan.spec.stacks[0].files.map { "-c " + $0 }.joined(separator: " ")

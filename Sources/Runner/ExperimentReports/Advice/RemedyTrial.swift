@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import EngineTypes
 import ExperimentPlanning
 import Scenarios
@@ -34,7 +35,7 @@ package enum RemedyTrial {
     init(of finding: ExperimentFinding, in plan: ExperimentPlan, scenario: FaultScenario, runs: [ScenarioResult])
       throws(ExperimentError)
     {
-      let retried = finding.change.movesTasks ? scenario.targetingNode(ofService: finding.service) : scenario
+      let retried = finding.remedy.change.movesTasks ? scenario.targetingNode(ofService: finding.service) : scenario
       self.finding = finding
       original = plan
       changed = try plan.applyingRemedies(of: [finding], scenarios: [retried])
@@ -61,7 +62,7 @@ package enum RemedyTrial {
     if let remaining {
       self = .didNotHelp(reason: remaining.evidence)
     } else if Self.isImprovement(from: before, to: after, for: finding) {
-      let addsReplica = finding.kind != .singleReplica && finding.change.addsReplica
+      let addsReplica = finding.kind != .singleReplica && finding.remedy.change.replicaCount != nil
       self = .helped(before: before, after: after, withSecondReplica: addsReplica)
     } else {
       self = .didNotHelp(reason: "\(before.shortText) before, and \(after.shortText) after.")
@@ -81,6 +82,7 @@ package enum RemedyTrial {
     }
   }
 
+  var hasFailed: Bool { if case .didNotHelp = self { true } else { false } }
   var hasHelped: Bool { if case .helped = self { true } else { false } }
 
   /// Whether the override file mentions the remedy, if only as a comment.

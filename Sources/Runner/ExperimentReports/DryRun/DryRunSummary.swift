@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import ClusterControl
 import EngineTypes
 import Scenarios
@@ -32,7 +33,7 @@ package struct DryRunSummary {
   package var objects: [ObjectChange] { tally(\.objects).map(\.value) }
   private var taskGroups: [TaskChangeGroup] { TaskChangeGroup.groups(of: runs.map(\.tasks)) }
   private var changesNothing: Bool { runs.allSatisfy { $0.objects.isEmpty && $0.tasks.isEmpty && $0.problems.isEmpty } }
-  private var problems: [String] { lines(\.problems.values) { $0 }.sorted() }
+  private var problems: [String] { lines({ $0.problems.map(\.evidence) }, text: { $0 }).sorted() }
 
   /// The seconds until the swarm has settled; nil if it does not in some run.
   private var duration: Percentiles? {
@@ -108,12 +109,14 @@ package struct DryRunSummary {
         "certain": .bool(count == runs.count),
       ]
     }
+    var causes: [JSON] = []
+    for cause in runs.flatMap(\.problems).map(\.json) where !causes.contains(cause) { causes.append(cause) }
     return [
       "command": .string(command), "source": .string(source), "error": commandError.map(JSON.string) ?? .null,
       "changesNothing": runs.isEmpty ? .null : .bool(changesNothing), "problems": .stringArray(problems),
       "specs": .array(objects.map(\.json)), "manualChanges": .array(manualChanges.map(\.json)),
       "newImages": .array(images.map(\.json)), "tasks": .array(taskGroups.map(\.json)), "dataLeftBehind": .array(data),
-      "durationSeconds": duration?.json ?? .null, "caveats": .stringArray(caveats),
+      "durationSeconds": duration?.json ?? .null, "caveats": .stringArray(caveats), "causes": .array(causes),
     ]
   }
 }

@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import ExperimentPlanning
 import Scenarios
 import SimBase

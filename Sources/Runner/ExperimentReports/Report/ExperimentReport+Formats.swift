@@ -1,3 +1,4 @@
+import Causes
 import ClusterControl
 import EngineTypes
 import ExperimentPlanning
@@ -24,7 +25,7 @@ extension ExperimentReport {
       "verdict": .string(verdict.rawValue), "reasons": .stringArray(conclusion.reasons),
       "seeds": .int(Int64(seeds.count)),
       "scenarios": .array(sections.map(\.json)), "findings": .array(weaknesses.map(\.json)),
-      "observations": .array(causes.filter { !$0.finding.kind.isWeakness }.map(\.json)),
+      "observations": .array(causes.filter { !$0.finding.isWeakness }.map(\.json)),
       "summary": .stringArray(openingSentences), "notMeasured": .stringArray(unmeasured),
       "assumed": .stringArray(assumptions),
       "images": .array(imageLines.isEmpty ? [] : images), "imageAdvice": .string(imageAdvice),
@@ -83,14 +84,15 @@ extension ExperimentReport {
 
 extension ExperimentReport.AggregatedFinding {
   fileprivate var json: JSON {
-    [
-      "kind": .string(finding.kind.rawValue), "service": .string(finding.service),
-      "evidence": .string(finding.evidence),
-      "remedy": .string(finding.remedy), "variant": .string(variant), "scenario": .string(scenario),
+    finding.cause.json.merging([
+      "remedy": .string(finding.remedy.advice), "variant": .string(variant), "scenario": .string(scenario),
       "seed": .int(Int64(seed)),
       "runs": .int(Int64(runs)), "command": .string(command), "harm": finding.harm.json, "trial": trial?.json ?? .null,
       "recovery": recovery.map(JSON.string) ?? .null,
-    ]
+      "remedyCommand": finding.remedy.commandLine.map(JSON.string) ?? .null,
+      "stackSettings": finding.remedy.change.settings,
+      "manualStep": finding.remedy.manualStep.map(JSON.string) ?? .null,
+    ])
   }
 }
 

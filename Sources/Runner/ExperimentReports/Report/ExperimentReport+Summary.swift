@@ -1,9 +1,10 @@
 import Applications
+import Causes
 import ExperimentPlanning
-import Scenarios
-import Timeline
 import OSSupport
+import Scenarios
 import SimBase
+import Timeline
 import World
 
 /// Formats the short summary of a report: the verdict, what users will notice, and one entry for each cause.
@@ -61,29 +62,28 @@ extension ExperimentReport {
   private func userImpactMessage(for cause: AggregatedFinding) -> String {
     let finding = cause.finding
     let harm = finding.harm
+    let trigger = finding.trigger
     let prefix = cause.variant.isEmpty ? "" : cause.variant + ": "
     let name = sections[cause.sectionIndex].plan.application.displayName(of: finding.service)
     if harm.losesData {
-      return
-        "\(prefix)\(finding.trigger) loses \(finding.trigger.hasSuffix(" " + name) ? "its data" : "the data of " + name)."
+      return "\(prefix)\(trigger.phrase) loses \(trigger.namesService ? "its data" : "the data of " + name)."
     }
-    if harm.outage == .zero || finding.breach != nil && !harm.isEndless { return prefix + finding.evidence }
-    let isNodeAway = finding.trigger.hasPrefix("Losing") || finding.trigger.hasPrefix("Draining")
+    if !finding.hasHarmToTell { return prefix + finding.evidence }
     let end =
-      isNodeAway && finding.kind != .hostPortMoved && finding.kind != .notRestarted ? "until it returns" : "for good"
+      trigger.takesNodeAway && ![.hostPortMoved, .notRestarted].contains(finding.kind) ? "until it returns" : "for good"
     let duration = harm.isEndless ? end : "for up to \(harm.outage.tenths) s"
     let subject = finding.kind == .storeQuorumLost ? "its cluster" : name
     let target = harm.entryPoints.isEmpty ? subject : harm.entryPoints.englishList
     let effect = harm.isPartial ? "makes some requests to \(target) fail" : "takes \(target) down"
-    return "\(prefix)\(finding.trigger) \(effect) \(duration)."
+    return "\(prefix)\(trigger.phrase) \(effect) \(duration)."
   }
 
   var summaryEntries: [FindingGroup] {
     var groups: [[AggregatedFinding]] = []
     for cause in noticedCauses {
       let known = groups.firstIndex {
-        ($0[0].finding.kind, $0[0].finding.remedy, $0[0].variant) == (
-          cause.finding.kind, cause.finding.remedy, cause.variant
+        ($0[0].finding.kind, $0[0].finding.remedy.advice, $0[0].variant) == (
+          cause.finding.kind, cause.finding.remedy.advice, cause.variant
         )
       }
       if let known { groups[known].append(cause) } else { groups.append([cause]) }
@@ -92,12 +92,12 @@ extension ExperimentReport {
       let worst = group[0]
       let effect = userImpactMessage(for: worst)
       let others = group.dropFirst().map { "\($0.finding.service) (\($0.finding.harm.shortText))" }
-      let trial = worst.trial.flatMap { $0.text == worst.finding.remedy ? nil : $0.text }
+      let trial = worst.trial.flatMap { $0.hasFailed ? nil : $0.text }
       let details = [
         [
-          effect.hasSuffix(worst.finding.evidence) ? nil : effect, others.isEmpty ? nil : "Also \(others.englishList).",
+          worst.finding.hasHarmToTell ? effect : nil, others.isEmpty ? nil : "Also \(others.englishList).",
         ],
-        [worst.finding.remedy.isEmpty ? nil : worst.finding.remedy, trial, worst.recovery],
+        [worst.finding.remedy.advice.isEmpty ? nil : worst.finding.remedy.advice, trial, worst.recovery],
       ]
       let lines = details.map { $0.compactMap { $0 }.joined(separator: " ") }.filter { !$0.isEmpty }
       return FindingGroup(title: worst.finding.evidence, details: lines, cause: worst)
@@ -178,4 +178,9 @@ extension String {
     }
     return lines
   }
+}
+
+extension ExperimentFinding {
+  /// Whether the harm to users says more than the evidence does.
+  fileprivate var hasHarmToTell: Bool { harm.losesData || harm.outage > .zero && (breach == nil || harm.isEndless) }
 }

@@ -1,4 +1,6 @@
 import Applications
+import Causes
+import ExperimentPlanning
 import LabFiles
 import OSSupport
 import Scenarios
@@ -57,7 +59,7 @@ extension ExperimentReport {
       + formatList(title: "Not covered", lines: gaps)
       + formatList(
         title: "Other causes and observations",
-        lines: causes.filter { !$0.finding.kind.isWeakness }.map(\.finding.evidence))
+        lines: causes.filter { !$0.finding.isWeakness }.map(\.finding.evidence))
       + formatList(title: "Trials of remedies", lines: trialLines)
     parts.append(([conclusion.summary] + conclusion.reasons).joined(separator: "\n  "))
     return (parts.joined(separator: "\n\n") + "\n").printable
@@ -74,13 +76,39 @@ extension ExperimentReport {
   private var findingsText: String {
     if weaknesses.isEmpty { return "No findings." }
     let entries = weaknesses.enumerated().map { index, weakness in
-      "\(index + 1). \(weakness.finding.evidence)\n   \(weakness.provenance)\n   Remedy: \(weakness.finding.remedy)"
+      "\(index + 1). \(weakness.finding.evidence)\n   \(weakness.provenance)\n   Remedy: \(weakness.finding.remedy.advice)"
+        + commandLines(of: weakness)
         + (weakness.command.isEmpty ? "" : "\n   See it: \(weakness.command)")
     }
     return (["Findings"] + entries).joined(separator: "\n")
   }
 }
 
+extension ExperimentReport {
+  /// The remedy as a command, for a service that has no stack file to change.
+  private func commandLines(of cause: AggregatedFinding) -> String {
+    let finding = cause.finding
+    let isCaptured = sections[cause.sectionIndex].plan.application.facts[finding.service]?.service.isCaptured == true
+    guard isCaptured, let command = finding.remedy.commandLine else { return "" }
+    return (finding.remedy.manualStep.map { "\n   First: " + $0 } ?? "") + "\n   Command: " + command
+  }
+}
+
+extension Remedy {
+  /// The commands as one line of a shell; nil if the remedy is only advice.
+  var commandLine: String? { commands.isEmpty ? nil : commands.map(\.line).joined(separator: " && ") }
+}
+
+extension RemedyCommand {
+  fileprivate var line: String { ((place == .lab ? ["swarmlab"] : []) + words.map(\.shellWord)).joined(separator: " ") }
+}
+
 extension ExperimentReport.AggregatedFinding {
+  /// A report line that lists the `recoveryCommands`; nil if there are none.
+  var recovery: String? {
+    let commands = recoveryCommands.map { "`\($0.line)`" + ($0.node.map { " on " + $0 } ?? "") }
+    return commands.isEmpty ? nil : "In a trial, this restored the service: \(commands.joined(separator: ", then "))."
+  }
+
   var provenance: String { "Seen in \(formatCount(runs, noun: "run")); this is from \"\(scenario)\", seed \(seed)." }
 }

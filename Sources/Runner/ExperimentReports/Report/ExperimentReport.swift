@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import ExperimentPlanning
 import Scenarios
 import SimBase
@@ -96,8 +97,8 @@ package struct ExperimentReport {
     let command: String
     /// The result of testing the remedy; nil if the remedy does not change the stack file.
     package var trial: RemedyTrial?
-    /// A report line that lists the commands that restored the service after the failure.
-    var recovery: String?
+    /// The commands that restored the service after the failure.
+    var recoveryCommands: [RemedyCommand] = []
   }
 
   package let plans: [ExperimentPlan]
@@ -155,7 +156,7 @@ package struct ExperimentReport {
   }
 
   /// The findings for which the stack or cluster is at fault.
-  var weaknesses: [AggregatedFinding] { causes.filter(\.finding.kind.isWeakness) }
+  var weaknesses: [AggregatedFinding] { causes.filter(\.finding.isWeakness) }
 
   var hasThreshold: Bool { !plans.allSatisfy(\.spec.thresholds.isEmpty) }
 

@@ -1,3 +1,4 @@
+import Causes
 import ClusterControl
 import Engine
 import EngineTypes
@@ -25,7 +26,7 @@ package struct LabSample: Archivable {
   var faultTargets: SampledFaultTargets = SampledFaultTargets()
   var haveFaultsHadEffect: Bool = false
   var unmodelled: [String] = []
-  var missingReplicaCauses: [String] = []
+  var missingReplicaCauses: [Cause] = []
 
   package init() {}
 

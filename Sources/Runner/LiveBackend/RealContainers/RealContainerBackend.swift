@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import ClusterControl
 import DockerCLI
 import EngineTransport
@@ -43,10 +44,10 @@ package final class RealContainerBackend: ExperimentBackend {
   package var haveFaultsHadEffect: Bool { sampleDetails().haveFaultsHadEffect }
   package var unmodelled: [String] { sampleDetails().unmodelled }
 
-  package func missingReplicaCauses(of service: String) -> [String] {
+  package func missingReplicaCauses(of service: String) -> [Cause] {
     sampleDetails(of: [service]).missingReplicaCauses
   }
-  package func testedRecoveryCommands(of service: String) -> String? { nil }
+  package func testedRecoveryCommands(of service: String) -> [RemedyCommand] { [] }
   package func mayHaveLostRequestsSinceLastCall() -> Bool { true }
   package func store(ofLeader host: HostID) -> Store? { nil }
 

@@ -1,5 +1,5 @@
 import Applications
-import EngineTypes
+import Causes
 import ExperimentPlanning
 import SimBase
 import SwarmModel
@@ -23,7 +23,7 @@ extension OutageAnalyzer {
     return makeFinding(
       .singleReplica, for: service, evidence: evidence,
       remedyWithSecondTask: "Set `deploy.replicas: 2` or more",
-      change: ServiceOverride(["deploy": ["replicas": 2]], movesTasks: true))
+      change: .replicas(2))
   }
 
   /// Reports a service whose replicas were all on the failed nodes.
@@ -35,11 +35,10 @@ extension OutageAnalyzer {
     let location = impact.zone.map { "in " + $0 } ?? "on " + nodes.joined(separator: ", ")
     let evidence = "All replicas of \(service.name) were \(location), so it was down \(downtimeText(of: service))."
     if let key = impact.zone?.prefix(while: { $0 != "=" }) {
-      let preference: JSON = ["spread": .string("node.labels.\(key)")]
       return makeFinding(
         .replicasTogether, for: service, evidence: evidence,
         remedyWithSecondTask: "Add `deploy.placement.preferences: [{spread: node.labels.\(key)}]`",
-        change: ServiceOverride(["deploy": ["placement": ["preferences": [preference]]]], movesTasks: true))
+        change: .spread(over: "node.labels.\(key)"))
     }
     if nodes.count > 1 {
       return makeFinding(
@@ -50,8 +49,7 @@ extension OutageAnalyzer {
     return makeFinding(
       .replicasTogether, for: service, evidence: evidence,
       remedyWithSecondTask: "Set `deploy.placement.max_replicas_per_node`, below the number of replicas",
-      change: ServiceOverride(
-        ["deploy": ["placement": ["max_replicas_per_node": .int(Int64(replicas - 1))]]], movesTasks: true))
+      change: .maxReplicasPerNode(replicas - 1))
   }
 
   /// Reports a service that lacked replicas because the swarm could not or would not replace them.
@@ -60,7 +58,7 @@ extension OutageAnalyzer {
     if !service.endsShort { return detectPinnedServiceOutage(service) }
     if monitor.isRecovering(service.name) { return nil }
     let pending = after.tasks(of: service.name).last { $0.isWanted && $0.state == "pending" }?.error
-    if let pending, let remedy = TaskErrorCause.parseAll(in: pending).lazy.compactMap(Self.capacityRemedy).first {
+    if let pending, let remedy = Cause.Kind.all(inTaskError: pending).lazy.compactMap(Self.capacityRemedy).first {
       return noCapacityFinding(for: service, error: pending, remedy: remedy)
     }
     let isGlobalAndGone = spec(of: service).mode == .global && after.runningNodeNames(of: service.name).isEmpty
@@ -84,7 +82,7 @@ extension OutageAnalyzer {
   }
 
   private func pinnedServiceFinding(for service: Measurement) -> ExperimentFinding {
-    let nodes = steady.view.runningNodeNames(of: service.name).joined(separator: ", ")
+    let nodes = steady.view.runningNodeNames(of: service.name)
     let rules = constraints(of: service).joined(separator: "`, `")
     let description = plan.application[service.name]
     let flag = scenario.isDryRun ? "" : " (--label)"
@@ -98,11 +96,12 @@ extension OutageAnalyzer {
         "Remove the constraint, or let more nodes meet it\(flag)."
       }
     return makeFinding(
-      .pinned, for: service, evidence: "\(service.name) is pinned to \(nodes) by `\(rules)`, and could not move.",
+      .pinned, for: service, on: nodes,
+      evidence: "\(service.name) is pinned to \(nodes.joined(separator: ", ")) by `\(rules)`, and could not move.",
       remedy: remedy)
   }
 
-  private static func capacityRemedy(for cause: TaskErrorCause) -> String? {
+  private static func capacityRemedy(for cause: Cause.Kind) -> String? {
     switch cause {
     case .insufficientResources: "Add a node, or lower `deploy.resources.reservations`, so that the rest can take over."
     case .maxReplicasPerNode: "Add a node, or raise `deploy.placement.max_replicas_per_node`."
@@ -112,16 +111,17 @@ extension OutageAnalyzer {
   }
 
   private func noCapacityFinding(for service: Measurement, error: String, remedy: String) -> ExperimentFinding {
-    let messages = ["There was no capacity to reschedule \(service.name): \(error)."] + explain(service.name)
+    let messages =
+      ["There was no capacity to reschedule \(service.name): \(error)."] + explain(service.name).map(\.evidence)
     return makeFinding(.noCapacity, for: service, evidence: messages.joined(separator: " "), remedy: remedy)
   }
 
   private func detectEndedTasks(_ service: Measurement, in after: SwarmStateSnapshot) -> ExperimentFinding? {
     let name = service.name
     if impact.hungServices.contains(name), after.lastError(of: name) == nil {
-      return makeFinding(
-        .hangUnnoticed, for: service, evidence: "A task of \(name) hung, and nothing noticed.",
-        remedy: "Add a `healthcheck` that asks the server.", change: healthCheckOverride(for: service))
+      return ExperimentFinding(
+        .hangUnnoticed, of: .service(name), evidence: "A task of \(name) hung, and nothing noticed.",
+        remedy: addingHealthCheck(to: service).advising("Add a `healthcheck` that asks the server."))
     }
     if let policy = spec(of: service).task.restart, policy.condition != .any || policy.maxAttempts ?? 0 > 0,
       after.tasks(of: name).count(where: \.isWanted) < steady.replicas[name] ?? 0
@@ -129,11 +129,11 @@ extension OutageAnalyzer {
       return makeFinding(
         .notRestarted, for: service, evidence: "A task of \(name) ended, and its restart policy did not replace it.",
         remedy: "Remove `deploy.restart_policy.condition` and `max_attempts`.",
-        change: ServiceOverride(["deploy": ["restart_policy": ["condition": "any", "max_attempts": 0]]]))
+        change: .alwaysRestart)
     }
     guard let error = after.lastError(of: name) else { return nil }
     let remedy =
-      TaskErrorCause.parseAll(in: error).contains(.missingImage)
+      Cause.Kind.all(inTaskError: error).contains(.missingImage)
       ? "Pull the image on every node in advance, or run a registry mirror."
       : "Remove that cause: the swarm keeps trying, also on the same node."
     return makeFinding(.tasksFail, for: service, evidence: "New tasks of \(name) failed: \(error).", remedy: remedy)
@@ -153,15 +153,16 @@ extension OutageAnalyzer {
       if description.state == .data, description.storage == .node, now == before {
         observations.append(
           makeFinding(
-            .dataFound, for: service, evidence: "\(service.name) found its data again on \(node).", remedy: ""))
+            .dataFound, for: service, on: [node], evidence: "\(service.name) found its data again on \(node).",
+            remedy: ""))
       } else if now.count < before.count, !description.isSingleWriter {
         let evidence =
           "\(service.name) stays on \(now.joined(separator: ", ")), and had \(before.count) nodes before. Swarm moves no "
           + "task to a node that comes back."
         observations.append(
-          makeFinding(
-            .unbalanced, for: service, evidence: evidence,
-            remedy: "`docker service update --force SERVICE` spreads it again."))
+          ExperimentFinding(
+            .unbalanced, of: .service(service.name, on: now), evidence: evidence,
+            remedy: .forceUpdate(service.name).advising("`docker service update --force SERVICE` spreads it again.")))
       }
     }
     return observations

@@ -1,5 +1,5 @@
 import Applications
-import EngineTypes
+import Causes
 import ExperimentPlanning
 import SimBase
 import SwarmModel
@@ -20,7 +20,7 @@ extension OutageAnalyzer {
     if description.storage == .node {
       let location = facts?.stateLocation ?? "volume"
       found = makeFinding(
-        .emptyVolume, for: service,
+        .emptyVolume, for: service, on: [node],
         evidence: "\(service.name) came back on \(node) with an empty \(location); its data stayed on \(holders).",
         remedy:
           "Pin the service to the node that has its data, and accept an outage while that node is away. Or copy the "
@@ -28,34 +28,29 @@ extension OutageAnalyzer {
     } else {
       let folder = description.paths.first ?? "its data folder"
       found = makeFinding(
-        .emptyVolume, for: service,
+        .emptyVolume, for: service, on: [node],
         evidence: "\(service.name) came back without its data: \(folder) is on no named volume.",
         remedy: "Back the data up, mount a named volume there, and pin the service to one node.")
     }
     if !description.members.isEmpty {
-      found.remedy = "Back the data up, and give each member a named volume and a node of its own."
+      found.remedy.advice = "Back the data up, and give each member a named volume and a node of its own."
     }
     if service.lostData { found.breach = "\(service.name) came back without its data" }
     if steady.replicas[service.name] == 1, description.members.isEmpty, let entry = facts?.service {
-      found.change = Self.nodePinningOverride(for: entry, description: description)
+      found.remedy = Self.pinning(entry, description: description, advice: found.remedy.advice)
     }
     return found
   }
 
-  private static func nodePinningOverride(for service: StackService, description: ServiceDescription) -> ServiceOverride
-  {
+  private static func pinning(_ service: StackService, description: ServiceDescription, advice: String) -> Remedy {
     let label = service.name + ".data"
-    var settings: [JSON.Field] = [
-      .init("deploy", ["placement": ["constraints": [.string("node.labels.\(label) == true")]]])
-    ]
+    var change = ServiceChange.addConstraint("node.labels.\(label) == true")
     var step = "Label the node that runs \(service.name) now: docker node update --label-add \(label)=true NODE"
-    var volume = ""
     if description.storage == .task, let path = description.paths.first {
-      volume = service.shortName + "-data"
-      settings.append(.init("volumes", [.string("\(volume):\(path)")]))
+      change = change + .addVolume(service.shortName + "-data", ofStack: service.stackName, at: path)
       step = "Back up the data of \(service.name), since the new volume starts empty. " + step
     }
-    return ServiceOverride(.object(settings), movesTasks: true, newVolume: volume, manualStep: step)
+    return .update(service.name, change).advising(advice, after: step)
   }
 
   /// Reports a service that must have only one writer, but runs several tasks at once. This happens with several

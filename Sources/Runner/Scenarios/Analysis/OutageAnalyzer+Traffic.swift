@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import EngineTypes
 import ExperimentPlanning
 import SimBase
@@ -13,23 +14,22 @@ extension OutageAnalyzer {
   func detectSlowHealthCheck(_ service: Measurement) -> ExperimentFinding? {
     let wait = monitor.longestHealthWait(of: service.name)
     if wait == .zero, !impact.hungServices.contains(service.name) { return nil }
-    let tolerance = stackEntry(of: service)?.healthCheckTolerance ?? .zero
     // The start period keeps the time that a slow program had to start before its checks counted.
-    let startPeriod: JSON = .string(tolerance.description)
+    let startPeriod = stackEntry(of: service)?.healthCheckTolerance ?? .zero
     let interval = stackEntry(of: service)?.container.healthcheck?.interval ?? .zero
     let manualStep =
       interval == .zero || interval > .seconds(5)
       ? "Check that \(service.name) tolerates a health check every 5 s: a shorter stall then gets its task replaced."
       : nil
     if impact.hungServices.contains(service.name), service.shortages.length > .minutes(1),
-      TaskErrorCause.parseAll(in: after?.lastError(of: service.name) ?? "").contains(.unhealthy)
+      Cause.Kind.all(inTaskError: after?.lastError(of: service.name) ?? "").contains(.unhealthy)
     {
       return makeFinding(
         .slowHealthCheck, for: service,
         evidence: "A task of \(service.name) hung, and it took \(service.shortages.length.tenths) s to replace it.",
         remedy: "Lower `healthcheck.interval` and `timeout`, which are 30 s each unless set, or `retries`.",
-        change: ServiceOverride(
-          ["healthcheck": ["interval": "5s", "timeout": "10s", "start_period": startPeriod]], manualStep: manualStep))
+        change: .healthCheck(interval: .seconds(5), timeout: .seconds(10), startPeriod: startPeriod),
+        manualStep: manualStep)
     }
     guard spec(of: service).task.container?.healthcheck != nil,
       wait > plan.startupDuration(of: service.name) + Self.healthCheckAllowance
@@ -39,26 +39,23 @@ extension OutageAnalyzer {
       evidence:
         "\(service.name) was down \(downtimeText(of: service)); for \(wait.tenths) s a new task waited for its health check.",
       remedy: "Lower `healthcheck.interval`, and set `start_period` to the time that the program may need to start.",
-      change: ServiceOverride(["healthcheck": ["interval": "5s", "start_period": startPeriod]], manualStep: manualStep))
+      change: .healthCheck(interval: .seconds(5), startPeriod: startPeriod), manualStep: manualStep)
   }
 
-  /// Returns a stack change that adds a health check to a service that has none. The check uses curl, so the user must
+  /// Returns the remedy that adds a health check to a service that has none. The check uses curl, so the user must
   /// confirm that the image includes it.
-  func healthCheckOverride(for service: Measurement, addingReplica: Bool = false) -> ServiceOverride {
+  func addingHealthCheck(to service: Measurement, withSecondReplica: Bool = false) -> Remedy {
     guard let entry = stackEntry(of: service), entry.container.healthcheck == nil,
       !plan.application[service.name].role.isStore
-    else { return ServiceOverride() }
+    else { return Remedy() }
     let routed = entry.labels.first { $0.key.hasSuffix(".loadbalancer.server.port") }?.value
     let port = routed ?? String(entry.ports.first?.targetPort ?? 80)
     let startPeriod = max(.seconds(30), plan.startupDuration(of: service.name) * 2)
-    let check: JSON = [
-      "test": .string("curl -f http://localhost:\(port)/"), "interval": "5s", "timeout": "5s",
-      "start_period": .string(startPeriod.description),
-    ]
-    return ServiceOverride(
-      addingReplica ? ["healthcheck": check, "deploy": ["replicas": 2]] : ["healthcheck": check],
-      movesTasks: addingReplica,
-      manualStep: "Check that this test passes in a container of \(service.name), or write one that does.")
+    let check = ServiceChange.healthCheck(
+      test: "curl -f http://localhost:\(port)/", interval: .seconds(5), timeout: .seconds(5), startPeriod: startPeriod)
+    var remedy = Remedy.update(service.name, withSecondReplica ? check + .replicas(2) : check)
+    remedy.require("Check that this test passes in a container of \(service.name), or write one that does.")
+    return remedy
   }
 
   func detectTrafficBeforeListening(_ service: Measurement) -> ExperimentFinding? {
@@ -81,15 +78,15 @@ extension OutageAnalyzer {
     if count == 0 || plan.application[service.name].isSingleWriter { return nil }
     let requests = count == 1 ? "1 request was" : "\(count) requests were"
     let evidence = "\(requests) sent to a new task of \(service.name) before its server listened."
-    let remedy = "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed."
+    let advice = "Add a `healthcheck` that asks the server: a task gets no traffic until it has passed."
     // With one replica there is no other task to take the requests meanwhile.
     let addsReplica = steady.replicas[service.name] == 1 && spec(of: service).mode != .global
-    let change = healthCheckOverride(for: service, addingReplica: addsReplica)
-    var found = makeFinding(.earlyTraffic, for: service, evidence: evidence, remedy: remedy, change: change)
-    if change.addsReplica, let risk = plan.application.riskOfSecondTask(of: service.name) {
-      found.remedy += " Add a replica with it only if \(risk.condition)."
-      found.change.require(risk.manualStep(for: service.name))
+    var remedy = addingHealthCheck(to: service, withSecondReplica: addsReplica).advising(advice)
+    if remedy.change.replicaCount != nil, let risk = plan.application.riskOfSecondTask(of: service.name) {
+      remedy.advice += " Add a replica with it only if \(risk.condition)."
+      remedy.require(risk.manualStep(for: service.name))
     }
+    var found = ExperimentFinding(.earlyTraffic, of: .service(service.name), evidence: evidence, remedy: remedy)
     found.harm = UserFacingImpact(entryPoints: entryPoints, outage: times.length, isPartial: true)
     return found
   }
@@ -125,8 +122,8 @@ extension OutageAnalyzer {
       !entry.labels.contains(where: { $0.key.includes(".sticky") })
     {
       let label = "traefik.\(entry.labels.contains { $0.key.hasPrefix("traefik.swarm.") } ? "swarm" : "docker").lbswarm"
-      found.remedy = "Add the label `\(label)=true`, so that Traefik uses the service's virtual IP."
-      found.change = ServiceOverride(["deploy": ["labels": .object([.init(label, "true")])]])
+      let advice = "Add the label `\(label)=true`, so that Traefik uses the service's virtual IP."
+      found.remedy = .update(service.name, .addLabel(label, "true")).advising(advice)
     }
     return found
   }
@@ -171,8 +168,8 @@ extension OutageAnalyzer {
     guard let hit, !isClosed, !impact.events.contains(.other) || impact.events.contains(.nodeLoss) else {
       let outcome = monitor.losses[index].first?.outcome.description ?? ""
       var cause = ExperimentFinding(
-        kind: .directEffect, service: port.service,
-        evidence: "Requests to \(port.name) failed after \(faultText): \(outcome).")
+        .directEffect, of: .service(port.service),
+        evidence: "Requests to \(port.name) failed after \(faultText): \(outcome).", remedy: Remedy())
       cause.harm = UserFacingImpact(
         entryPoints: [steady.probes[index].displayName], outage: port.outages.length, isEndless: port.endsInOutage,
         isPartial: true)

@@ -1,5 +1,5 @@
 import Applications
-import EngineTypes
+import Causes
 import ExperimentPlanning
 import SimBase
 import SwarmManager
@@ -20,9 +20,10 @@ extension OutageAnalyzer {
         remedy: "Correct the new version"
           + (state == .paused ? ", and set `deploy.update_config.failure_action: rollback`." : "."))
       if impact.events.contains(.nodeLoss) {
-        found.remedy = "A node failed during the update. If the new version is sound, start the update again."
+        found.remedy.advice = "A node failed during the update. If the new version is sound, start the update again."
       } else if plan.application.routes[service.name]?.routes.contains(where: { $0.port != nil }) == true {
-        found.remedy += " If it is correct, update the proxy after its backends: it may need their names at its start."
+        found.remedy.advice +=
+          " If it is correct, update the proxy after its backends: it may need their names at its start."
       }
       if state == .paused || state == .rollbackPaused {
         found.breach = "the update of \(service.name) is paused, and never ends"
@@ -38,21 +39,22 @@ extension OutageAnalyzer {
     if let lost = after.tasks(of: service.name).first(where: { $0.isBeforeRunning && !$0.isWanted }),
       !lost.node.isEmpty, !after.readyNodeNames.contains(lost.node)
     {
-      var found = makeFinding(
-        .updateStuck, for: service,
+      var found = ExperimentFinding(
+        .updateStuck, of: .service(service.name, on: [lost.node]),
         evidence: "The update of \(service.name) waits for a new task on \(lost.node), which is down.",
-        remedy: "Bring the node back, or start the update again with `docker service update --force SERVICE`.")
+        remedy: .forceUpdate(service.name).advising(
+          "Bring the node back, or start the update again with `docker service update --force SERVICE`."))
       found.breach = "the update of \(service.name) never ends"
       return found
     }
     let waiting = after.tasks(of: service.name).last { $0.isWanted && $0.state == "pending" }
-    guard let error = waiting?.error, TaskErrorCause.parseAll(in: error).contains(.noSuitableNode) else { return nil }
+    guard let error = waiting?.error, Cause.Kind.all(inTaskError: error).contains(.noSuitableNode) else { return nil }
     var found = makeFinding(
       .updateStuck, for: service, evidence: "The update of \(service.name) never ends: \(error).",
       remedy: "Give the new task a node that meets its constraints and reservations.")
     if spec(of: service).update?.order == .startFirst {
-      found.remedy = "Set `deploy.update_config.order: stop-first`, so that the old task makes room for the new one."
-      found.change = .stopFirst
+      let advice = "Set `deploy.update_config.order: stop-first`, so that the old task makes room for the new one."
+      found.remedy = .update(service.name, .stopFirst).advising(advice)
     }
     found.breach = "the update of \(service.name) never ends"
     return found
@@ -78,6 +80,6 @@ extension OutageAnalyzer {
       .updateStopsFirst, for: service, evidence: evidence,
       remedyWithSecondTask:
         "Set `deploy.update_config.order: start-first`, or update fewer replicas at a time than there are",
-      change: ServiceOverride(["deploy": ["update_config": ["order": "start-first"]]]))
+      change: .startFirst)
   }
 }

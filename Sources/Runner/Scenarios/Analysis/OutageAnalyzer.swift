@@ -1,5 +1,5 @@
 import Applications
-import EngineTypes
+import Causes
 import ExperimentPlanning
 import SimBase
 import SwarmModel
@@ -20,7 +20,7 @@ struct OutageAnalyzer {
   let monitor: ScenarioMonitor
   let impact: ScenarioDisruptions
   /// Returns the reasons why a service lacks replicas at the end, as `swarmlab explain` reports them.
-  let explain: (_ service: String) -> [String]
+  let explain: (_ service: String) -> [Cause]
 
   /// The report must give a cause for every outage that is longer than this.
   static let noticeableOutage: Duration = .seconds(1)
@@ -53,8 +53,8 @@ struct OutageAnalyzer {
   private func addingTriggerAndHarm(_ finding: ExperimentFinding) -> ExperimentFinding {
     var finding = finding
     let name = finding.service.isEmpty ? nil : plan.application.displayName(of: finding.service)
-    finding.trigger = impact.failureSubjectPhrase(
-      for: name, hasOneTask: steady.replicas[finding.service] == 1, inScenario: scenario.name)
+    finding.trigger = FindingTrigger(
+      impact, service: name, hasOneTask: steady.replicas[finding.service] == 1, scenario: scenario.name)
     switch finding.kind {
     case .unbalanced, .dataFound, .severalWriters, .lostQuorum, .updateStuck, .earlyTraffic, .staleRoute: break
     case .emptyVolume: finding.harm = plan.harm(causedBy: finding.service, in: result)
@@ -82,23 +82,23 @@ struct OutageAnalyzer {
   }
 
   func makeFinding(
-    _ kind: ExperimentFinding.Kind, for service: Measurement, evidence: String, remedy: String,
-    change: ServiceOverride = ServiceOverride()
+    _ kind: Cause.Kind, for service: Measurement, on nodes: [String] = [], evidence: String, remedy advice: String,
+    change: ServiceChange = ServiceChange(), manualStep: String? = nil
   ) -> ExperimentFinding {
-    ExperimentFinding(kind: kind, service: service.name, evidence: evidence, remedy: remedy, change: change)
+    let remedy = Remedy.update(service.name, change).advising(advice, after: manualStep)
+    return ExperimentFinding(kind, of: .service(service.name, on: nodes), evidence: evidence, remedy: remedy)
   }
 
   /// Returns a finding whose remedy runs one more task at a time, or puts tasks on more nodes. Unless that is known to
   /// be safe, the remedy states its condition, and the change is left to the user. `remedy` has no full stop.
   func makeFinding(
-    _ kind: ExperimentFinding.Kind, for service: Measurement, evidence: String, remedyWithSecondTask remedy: String,
-    change: ServiceOverride = ServiceOverride()
+    _ kind: Cause.Kind, for service: Measurement, evidence: String, remedyWithSecondTask remedy: String,
+    change: ServiceChange = ServiceChange()
   ) -> ExperimentFinding {
     var found = makeFinding(kind, for: service, evidence: evidence, remedy: remedy + ".", change: change)
     guard let risk = plan.application.riskOfSecondTask(of: service.name) else { return found }
-    found.remedy = "\(remedy), if \(risk.condition)."
-    if case .localMount = risk { found.remedy += " " + risk.explanation }
-    found.change.require(risk.manualStep(for: service.name))
+    found.remedy = found.remedy.advising("\(remedy), if \(risk.condition).", after: risk.manualStep(for: service.name))
+    if case .localMount = risk { found.remedy.advice += " " + risk.explanation }
     return found
   }
 
@@ -115,7 +115,8 @@ struct OutageAnalyzer {
       }
     let cause = lost.isEmpty ? "" : " with \(lost.count) of \(count) managers"
     return ExperimentFinding(
-      kind: .lostQuorum, evidence: "The swarm lost its quorum\(cause): no task could be replaced or updated.",
-      remedy: remedy)
+      .lostQuorum, of: .nodes(lost.map(\.name)),
+      evidence: "The swarm lost its quorum\(cause): no task could be replaced or updated.",
+      remedy: Remedy().advising(remedy))
   }
 }

@@ -1,3 +1,4 @@
+import Causes
 import ExperimentPlanning
 import SimBase
 import World
@@ -29,9 +30,11 @@ extension ScenarioResult {
   package mutating func hideValues(with mask: SecretMask) {
     inconclusiveReason = inconclusiveReason.map(mask.masking(_:))
     gaps = gaps.map(mask.masking(_:))
-    for index in findings.indices { findings[index].evidence = mask.masking(findings[index].evidence) }
+    for index in findings.indices { findings[index].cause.evidence = mask.masking(findings[index].evidence) }
     guard var masked = changes else { return }
-    for (service, problem) in masked.problems { masked.problems[service] = mask.masking(problem) }
+    for (index, problem) in masked.problems.enumerated() {
+      masked.problems[index].evidence = mask.masking(problem.evidence)
+    }
     for index in masked.tasks.indices { masked.tasks[index].reason = mask.masking(masked.tasks[index].reason) }
     changes = masked
   }

@@ -1,4 +1,5 @@
 import Applications
+import Causes
 import ExperimentPlanning
 import SimBase
 import SwarmManager
@@ -13,8 +14,8 @@ package struct SwarmChanges: Sendable {
   package var objects: [ObjectChange] = []
   package var tasks: [TaskChange] = []
   package var dataLeftBehind: [DataLeftBehind] = []
-  /// A line for each reason why the swarm does not reach the state that it was given. The key is the service, or empty.
-  package var problems: SortedMap<String, String> = [:]
+  /// The reasons why the swarm does not reach the state that it was given, by the name of their service.
+  package var problems: [Cause] = []
   /// The services whose tasks were already starting, restarting or being updated.
   package var unstableServices: [String] = []
   /// The unstable services whose failures are not the command's doing.
@@ -26,8 +27,10 @@ package struct SwarmChanges: Sendable {
   package func breaches(of plan: ExperimentPlan) -> [String] {
     let failure = commandError.map { ["the command fails: " + $0] } ?? []
     if plan.spec.thresholds.isEmpty { return failure }
-    let critical = problems.filter { plan.application[$0.key].isCritical && !plan.application.ignored.contains($0.key) }
-    return failure + critical.map(\.value)
+    let critical = problems.filter {
+      plan.application[$0.subject.service].isCritical && !plan.application.ignored.contains($0.subject.service)
+    }
+    return failure + critical.map(\.evidence)
   }
 }
 
@@ -80,7 +83,10 @@ struct SwarmChangeTracker {
   ) -> SwarmChanges {
     var changes = SwarmChanges(commandError: commandError)
     changes.objects = ObjectChange.changes(from: before, to: afterCommand)
-    if !hasQuorum { changes.problems[""] = "The swarm loses its quorum: no task is replaced, and no command works" }
+    if !hasQuorum {
+      let evidence = "The swarm loses its quorum: no task is replaced, and no command works"
+      changes.problems.append(Cause(.lostQuorum, of: .swarm, evidence: evidence))
+    }
     var hasSettled = hasQuorum
     var lastChange = lastChanges[nil] ?? .zero
     for id in Set(before.services.keys + latest.services.keys).sorted() {
@@ -98,31 +104,37 @@ struct SwarmChangeTracker {
       if !tasks.isEmpty, comparison.wasUnstable { changes.unstableServices.append(name) }
       changes.dataLeftBehind += DataLeftBehind.find(in: comparison, changes: tasks, application: application)
       guard let service = latest.services[id]?.value else { continue }
-      changes.problems[name] = problem(of: service, tasks: tasks)
+      if let (kind, evidence) = problem(of: service, tasks: tasks) {
+        changes.problems.append(Cause(kind, of: .service(name), evidence: evidence))
+      }
       let isStarting = latest.tasks(of: id).contains { $0.value.isStarting || $0.value.desiredState == .ready }
       let keepsFailing = tasks.contains { $0.kind == .failing && $0.newNode != nil }
       if !tasks.isEmpty, service.isUpdating || isStarting || keepsFailing { hasSettled = false }
     }
+    changes.problems.sort { $0.subject.service < $1.subject.service }
     if hasSettled { changes.duration = lastChange }
     return changes
   }
 
-  private func problem(of service: Service, tasks: [TaskChange]) -> String? {
+  private func problem(of service: Service, tasks: [TaskChange]) -> (kind: Cause.Kind, evidence: String)? {
     let stored = latest.tasks(of: service.id).map(\.value)
     if let status = service.updateStatus, status != before.services[service.id]?.value.updateStatus {
       let failed = stored.filter { !before.tasks.contains($0.id) && !$0.status.error.isEmpty }
       let cause = failed.map { ": " + $0.status.error }.min() ?? ""
       let isRolledBack = service.spec.value != afterCommand.services[service.id]?.value.spec.value
       if status.state == .paused || status.state == .rollbackPaused {
-        return "The update of \(service.name) fails and is paused\(cause)"
+        return (.updateFailed, "The update of \(service.name) fails and is paused\(cause)")
       }
-      if isRolledBack { return "The update of \(service.name) fails and is rolled back\(cause)" }
+      if isRolledBack { return (.updateFailed, "The update of \(service.name) fails and is rolled back\(cause)") }
       if service.isUpdating, stored.contains(where: { $0.isWanted && $0.isUnplaced }) {
-        return "The update of \(service.name) never ends, as a new task cannot be placed"
+        return (.updateStuck, "The update of \(service.name) never ends, as a new task cannot be placed")
       }
     }
-    if tasks.contains(where: { $0.kind == .failing }) { return "New tasks of \(service.name) do not stay up" }
+    if tasks.contains(where: { $0.kind == .failing }) {
+      return (.tasksFail, "New tasks of \(service.name) do not stay up")
+    }
     let isDown = !stored.contains { $0.isWanted && !$0.isUnplaced }
-    return isDown && tasks.contains { $0.kind == .unplaced } ? "No task of \(service.name) can run" : nil
+    return isDown && tasks.contains { $0.kind == .unplaced }
+      ? (.noSuitableNode, "No task of \(service.name) can run") : nil
   }
 }

@@ -1,3 +1,4 @@
+import Causes
 import ExperimentPlanning
 import SimBase
 import World
@@ -79,8 +80,8 @@ package struct ScenarioResult: Sendable, Archivable {
   package var ports: [AvailabilityMeasurement] = []
   package var services: [AvailabilityMeasurement] = []
   package var findings: [ExperimentFinding] = []
-  /// The commands that restored the scenario's `serviceToRecover`, as a report line.
-  package var recovery: String?
+  /// The commands that restored the scenario's `serviceToRecover`.
+  package var recovery: [RemedyCommand] = []
   package var gaps: [String] = []
   /// A report line for each entry point that could not be measured.
   package var unmeasured: [String] = []

@@ -1,6 +1,6 @@
 import Applications
+import Causes
 import ClusterControl
-import Engine
 import EngineTypes
 import ExperimentPlanning
 import Shell
@@ -67,8 +67,7 @@ package struct SteadyState: Sendable {
     if plan.restore == nil { try plan.checkProxiesFindServices(usableProbes: selection.probes) }
     gaps = selection.gaps
     unmeasured = selection.unmeasured
-    // The report has a section of its own on images.
-    gaps += backend.unmodelled.filter { !$0.hasSuffix(UnsimulatedFeature.standIn) }
+    gaps += backend.unmodelled
   }
 
   /// Returns how long to wait before the first fault. The delay differs by seed, so that faults occur at different
@@ -159,14 +158,14 @@ package struct SteadyState: Sendable {
         }
         let isStuck =
           tasks.isEmpty
-          || tasks.contains { $0.isWanted && TaskErrorCause.parseAll(in: $0.error).contains(.noSuitableNode) }
+          || tasks.contains { $0.isWanted && Cause.Kind.all(inTaskError: $0.error).contains(.noSuitableNode) }
         guard
           isStuck || tasks.count(where: { !$0.error.isEmpty }) >= 4 && backend.now - began > .minutes(2)
             || backend.now - began > timeout
         else { continue }
         throw .cannotTell(
           "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(explainMissingReplicas(in: view, ofService: name))"
-            + backend.missingReplicaCauses(of: name).map { "\n  - " + $0 }.joined())
+            + backend.missingReplicaCauses(of: name).map { "\n  - " + $0.evidence }.joined())
       }
       if services.isEmpty { throw .cannotTell("no steady state: the tasks of every service have ended") }
       if backend.now - began > timeout * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }
@@ -178,12 +177,12 @@ package struct SteadyState: Sendable {
       return "no node meets its constraints. Give the nodes what it needs with --label"
     }
     guard let error = snapshot.lastError(of: service) else { return "its tasks end, or do not become healthy" }
-    guard let remedy = TaskErrorCause.parseAll(in: error).compactMap(setupAdvice).first else { return error }
+    guard let remedy = Cause.Kind.all(inTaskError: error).compactMap(setupAdvice).first else { return error }
     return "\(error). \(remedy)"
   }
 
   /// Returns advice on how to change the experiment's setup when tasks fail for this reason.
-  private static func setupAdvice(for cause: TaskErrorCause) -> String? {
+  private static func setupAdvice(for cause: Cause.Kind) -> String? {
     switch cause {
     case .insufficientResources: "Give the nodes' real size with --cpus and --memory"
     case .maxReplicasPerNode, .hostPortInUse: "Give the cluster's real size with --workers"
