@@ -1,6 +1,7 @@
 """The teacher's page beside scripted students, and what a student sees of the class."""
 
 import os
+import re
 
 from playwright.sync_api import expect
 from stage import MARKUP, ROOT, Classroom, Stage
@@ -49,6 +50,12 @@ class Teacher(Stage):
         self.click("Reveal the answer")
         expect(page.locator("#answers .good")).to_contain_text(["All nodes", "Managers are workers too."])
         self.assert_accessible()
+
+    def test_a_refusal_with_a_number_is_shown_in_korean(self):
+        student = self.visit(self.room.join_url, locale="ko-KR")
+        student.get_by_label("이름").fill("가" * 200)
+        self.click("참여")
+        self.shows("#message", re.compile(r"이름은 최대 \d+자입니다"))
 
     def test_a_korean_student_raises_a_hand_and_gets_a_message_and_a_quoted_fault(self):
         student = self.visit(self.room.join_url, locale="ko-KR")
