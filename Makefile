@@ -8,7 +8,7 @@ SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 SWARMLAB ?= .build/debug/swarmlab
 # The test targets of `make test`. All others belong to `make test-slow`.
-QUICK_TESTS := LabFilesTests SimulationTests SimBaseTests SimKernelTests YAMLTests ShellTests EngineTests WorkloadsTests \
+QUICK_TESTS := RecordedSwarmTests SimulationTests SimBaseTests SimKernelTests EngineTests WorkloadsTests \
   DataplaneTests RaftTests AllocatorTests SchedulerTests OrchestratorTests DispatcherTests LeaderTests WorkerTests
 PREFIX ?= /usr/local
 # sh does not expand the tilde of PREFIX=~/.local.

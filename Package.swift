@@ -192,6 +192,7 @@ let package = Package(
     tests("RealContainersTests", ["RealContainers"]),
     tests("RealSwarmBackendTests", ["RealSwarmBackend"]),
     tests("LabFilesTests", ["InProcessBackend"]),
+    tests("RecordedSwarmTests", ["InProcessBackend"]),
     tests("SchedulerTests", ["LeaderRig"]),
     tests("ServerTests", ["Deadlines", "Dockerd"]),
     tests("ShellTests", ["Shell"]),

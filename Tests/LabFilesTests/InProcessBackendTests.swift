@@ -6,7 +6,7 @@ import Testing
 
 @testable import LabFiles
 
-/// Runs recorded transcripts and the bundled labs in process, and checks that the output matches a real swarm's.
+/// Runs walkthroughs, recordings of proxies and the first lab in process, and checks their output.
 @Suite struct InProcessBackendTests {
   private static let root = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
 
@@ -18,18 +18,9 @@ import Testing
       .filter { $0.hasSuffix(".md") }.sorted()
   }
 
-  @Test("transcript files are found") func some() { #expect(Self.transcripts.count >= 10) }
-
   private static func run(_ path: String, seed: UInt64) throws -> LabRunReport {
     let document = try LabDocument(String(contentsOfFile: "\(root)/\(path)", encoding: .utf8))
     return LabRunner(document, file: path, on: try InProcessBackend(document, seed: seed)).runToEnd()
-  }
-
-  @Test("every command of a real swarm's transcript prints what it printed there", arguments: transcripts)
-  func agrees(name: String) throws {
-    let report = try InProcessBackendTests.run("Tests/Transcripts/\(name)", seed: 7)
-    #expect(report.steps.count > 10)
-    #expect(report.isPassed, "\(report.text)")
   }
 
   @Test("end-to-end user scenarios give the expected results", arguments: walkthroughs)

@@ -30,7 +30,7 @@ import Testing
     "an option that changes no answer is accepted",
     arguments: [
       "curl -fs -y 5 who", "curl -sOJ --tlsv1.2 --limit-rate 1M who/", "wget -qN --progress=dot --no-check-cert who",
-      "dig +short +time=1 +tries=1 +tcp who", "nslookup -timeout=1 who", "ping -c1 -I eth0 who", "nc -zd -w1 who 80",
+      "dig +short +time=1 +tries=1 +tcp who", "nslookup -timeout=1 who", "nc -zd -w1 who 80",
       "mysqladmin status -h who -P 80 --ssl-mode=DISABLED",
     ])
   func harmlessOptionIsAccepted(command: String) {

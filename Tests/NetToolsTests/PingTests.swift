@@ -8,6 +8,10 @@ import Testing
     names: ["who": .hosts("10.0.1.2"), "down": .hosts("10.0.1.7"), "10.0.1.2": .names(["who.1.abc.app"])],
     hosts: ["10.0.1.2": .microseconds(52)])
 
+  @Test func theRoutesOwnInterfaceMayBeNamed() {
+    #expect(network.run("ping -c1 -I eth0 who", flavor: .debian).code == 0)
+  }
+
   @Test func busyboxCountsItsAnswersFromZero() {
     let outcome = network.run("ping -c 2 who")
     #expect(
