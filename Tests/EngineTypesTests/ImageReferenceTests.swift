@@ -11,6 +11,7 @@ import Testing
       ("127.0.0.1:5000/stackdemo", "127.0.0.1:5000/stackdemo", "127.0.0.1:5000/stackdemo"),
       ("localhost:5000/a/b:x", "localhost:5000/a/b:x", "localhost:5000/a/b:x"),
       ("index.docker.io/library/redis:7", "docker.io/library/redis:7", "redis:7"),
+      ("[::1]:5000/a", "[::1]:5000/a", "[::1]:5000/a"), ("a_b.c/d", "a_b.c/d", "a_b.c/d"),
       ("a__b/c-d.e", "docker.io/a__b/c-d.e", "a__b/c-d.e"), ("localhost/x", "localhost/x", "localhost/x"),
     ])
   func reads(text: String, canonical: String, familiar: String) throws {
@@ -19,8 +20,8 @@ import Testing
     #expect(reference.familiar == familiar)
   }
 
-  @Test("a digest is kept after the image name and tag") func digest() throws {
-    let digest = "sha256:" + String(repeating: "0f", count: 32)
+  @Test("a digest is kept after the image name and tag", arguments: [256, 384, 512]) func digest(bits: Int) throws {
+    let digest = "sha\(bits):" + String(repeating: "0f", count: bits / 8)
     let reference = try ImageReference("nginx:alpine@" + digest)
     #expect(reference.tag == "alpine")
     #expect(reference.digest == digest)
@@ -29,7 +30,10 @@ import Testing
 
   @Test(
     "an invalid image reference is rejected",
-    arguments: ["", "a//b", "-a", "a:", "nginx@sha256:12", "a..b", "a___b", "a:b c", "/a"])
+    arguments: [
+      "", "a//b", "-a", "a:", "nginx@sha256:12", "a..b", "a___b", "a:b c", "/a", "a:b/c", ":5000/a", "-a.b/c",
+      "a_b:5000/c",
+    ])
   func refuses(text: String) {
     #expect(throws: ImageReference.ParseError.malformed) { try ImageReference(text) }
   }

@@ -134,6 +134,14 @@ import Testing
         "Predict: is a*b far,\n2 * 3?\n- one two three four\n  five\n\nA      B\n한글   c\n"))
   }
 
+  @Test("the terminal shows reference links, underlined headings and entities, and numbers a quiz's answer")
+  func rendersWholeTree() throws {
+    let text = "Go &rarr; on\n---\n__See__ [it][a].\n\n[a]: https://a.example\n```quiz\nWhy?\n- [ ] A\n- [x] B\n```"
+    let written = try show("\n\n\n", of: text).written
+    #expect(written.includes("Go → on\n───────\nSee it.\n"))
+    #expect(written.includes("Answer:\n2. B\n"))
+  }
+
   @Test("presenting on a running lab runs each command once, and a failure suggests how to recover") func live() throws
   {
     let text = "```file a\nx\n```\n```console\n$ docker $(cat a)\ny\n```"

@@ -29,6 +29,18 @@ import Testing
     return Imported(lesson: lesson, document: document)
   }
 
+  @Test("a post's underlined headings become its title and steps, and its reference links hold") func underlines()
+    throws
+  {
+    let post =
+      "Start\n=====\nRead [this][a].\n\nFirst\n-----\n```sh\necho a\n```\n```yaml\na: 1\n---\n```\n[a]: https://a.example"
+    let document = try importLesson("a.md", in: TemporaryLessonFolder(["a.md": post])).document
+    #expect(document.title == "Start")
+    #expect(document.sections.map(\.title) == ["First"])
+    #expect(document.source.text.includes("Read [this](https://a.example)."))
+    #expect(document.source.text.includes("a: 1\n---\n"))
+  }
+
   @Test("a Play with Docker post keeps its terminals, pictures and quiz", arguments: ["\n", "\r\n"])
   func post(lineEnd: String) throws {
     let post = """

@@ -40,13 +40,17 @@ struct LessonSummary {
     let given = answers.filter { $0.question == question.name }
     let options = question.options.enumerated().map { index, option -> JSON in
       let count = given.count { $0.choices.contains(index) }
-      return ["text": .string(option.text), "correct": .bool(option.isCorrect), "count": .int(Int64(count))]
+      return [
+        "text": .string(option.text), "textTree": lesson.tree(ofLine: option.text), "correct": .bool(option.isCorrect),
+        "count": .int(Int64(count)),
+      ]
     }
     // Sorting hides who wrote which answer.
     let texts = given.map(\.text).filter { !$0.isEmpty }.sorted()
     return [
       "name": .string(question.name), "kind": question.kind == .quiz ? "quiz" : "prediction",
       "text": .string(question.text), "explanation": .string(question.explanation), "options": .array(options),
+      "textTree": lesson.tree(of: question.text), "explanationTree": lesson.tree(of: question.explanation),
       "answered": .int(Int64(given.count)), "texts": .stringArray(texts),
       "unsure": .int(Int64(given.count { $0.choices.isEmpty && $0.text.isEmpty })),
     ]

@@ -10,7 +10,7 @@ public struct ImageReference: Hashable, Sendable {
   public var path: String
   /// The tag after the colon, such as `latest`; nil if there is none.
   public var tag: String?
-  /// The digest after the `@`: `sha256:` and 64 hexadecimal digits; nil if there is none.
+  /// The digest after the `@`: an algorithm and its hash, as in `sha256:…`; nil if there is none.
   public var digest: String?
 
   /// A failure to parse an image reference.
@@ -105,8 +105,9 @@ public struct ImageReference: Hashable, Sendable {
   }
 
   private static func isDigest(_ text: String) -> Bool {
-    text.hasPrefix("sha256:") && text.utf8.count == 71
-      && text.utf8.dropFirst(7).allSatisfy { 48...57 ~= $0 || 97...102 ~= $0 }
+    let hash = text.utf8.dropFirst(7)
+    return hash.count == ["sha256:": 64, "sha384:": 96, "sha512:": 128][text.prefix(7)]
+      && hash.allSatisfy { 48...57 ~= $0 || 97...102 ~= $0 }
   }
 
   private static func isTag(_ text: String) -> Bool {
@@ -118,8 +119,22 @@ public struct ImageReference: Hashable, Sendable {
     48...57 ~= byte || 65...90 ~= byte || 97...122 ~= byte || byte == 95
   }
 
+  /// Returns whether the text is a host with an optional port. Docker also takes a path component, such as `my_host.lan`.
   private static func isDomain(_ text: String) -> Bool {
-    text.utf8.allSatisfy { isWordCharacter($0) || [45, 46, 58, 91, 93].contains($0) } && !text.isEmpty
+    if isValidPathComponent(Array(text.utf8)) { return true }
+    var host = Array(text.utf8)[...]
+    if let colon = host.lastIndex(where: { !(48...57 ~= $0) }), host[colon] == UInt8(ascii: ":") {
+      if colon == host.count - 1 { return false }
+      host = host[..<colon]
+    }
+    if host.count > 2, host.first == UInt8(ascii: "["), host.last == UInt8(ascii: "]") {
+      return host.dropFirst().dropLast().allSatisfy("0123456789abcdefABCDEF:".utf8.contains)
+    }
+    let dash = UInt8(ascii: "-")
+    return host.split(separator: UInt8(ascii: "."), omittingEmptySubsequences: false).allSatisfy { label in
+      let hasValidCharacters = label.allSatisfy { $0 == dash || isWordCharacter($0) && $0 != UInt8(ascii: "_") }
+      return hasValidCharacters && !label.isEmpty && label.first != dash && label.last != dash
+    }
   }
 
   /// Returns whether the text is a valid repository path. Each path component consists of words of lower-case letters

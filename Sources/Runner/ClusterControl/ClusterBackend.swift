@@ -47,8 +47,8 @@ extension ClusterBackend {
 
   package func isInClusterCommand(_ arguments: [String]) -> Bool {
     let name = arguments.first ?? ""
-    return NetTool.names.contains(name)
-      && !(name == "curl" && CurlCommandLine.targetsDockerEngine(Array(arguments.dropFirst())))
+    let asksEngine = name == "curl" && arguments.contains { $0.hasPrefix("--unix-socket") || $0.includes(":2375") }
+    return NetTool.names.contains(name) && !asksEngine
   }
 
   package func files(of node: String) -> FileTree? { nil }

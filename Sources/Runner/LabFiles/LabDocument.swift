@@ -43,6 +43,8 @@ public struct LabDocument: Sendable, Equatable {
   public var hints: [ExerciseHint] = []
   /// The 1-based numbers of the lines that hold the Markdown of questions and hints.
   var questionAndHintLines: [Int] = []
+  /// The reader of the file's prose, questions and hints.
+  package var markdownReader = MarkdownReader()
   /// Probable mistakes that do not make the file invalid.
   var warnings: [LabFileError] = []
 

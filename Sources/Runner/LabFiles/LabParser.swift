@@ -45,15 +45,18 @@ struct LabParser {
         continue
       }
       if tryReadPredictionParagraph() { continue }
-      if document.title.isEmpty, line.hasPrefix("# ") { document.title = line.dropFirst(2).trimmed() }
-      if line.hasPrefix("## ") {
-        document.sections.append(
-          LabSection(title: line.dropFirst(3).trimmed(), line: at + 1, firstItem: document.items.count))
+      if let (level, title) = MarkdownReader.heading(in: line) {
+        if level == 1, document.title.isEmpty { document.title = title }
+        if level == 2 {
+          document.sections.append(LabSection(title: title, line: at + 1, firstItem: document.items.count))
+        }
       }
       if !hasFrontMatter { try readSettingLine(at: at) }
       at += 1
       document.prose.append(at)
     }
+    let markdownLines = (document.prose + document.questionAndHintLines).sorted()
+    document.markdownReader = MarkdownReader(linksDefinedIn: markdownLines.map { lines[$0 - 1] })
     try validateCheckNames()
   }
 

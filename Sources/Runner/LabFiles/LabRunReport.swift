@@ -1,5 +1,6 @@
 import ClusterControl
 import OSSupport
+import Shell
 import SimBase
 
 /// The result of running one command of a lab file and comparing its output.
@@ -48,8 +49,36 @@ public struct LabCommandResult: Sendable, Equatable {
     let head = "\(file):\(line): \(machine.prompt) \(script)"
     if verdict == .passed { return head }
     if case .skipped(let reason) = verdict { return "\(head)\n  skipped: \(reason)" }
-    let lines = LineDiff.diffLines(expected: OutputMatcher.normalize(expected), actual: OutputMatcher.normalize(actual))
-    return ([head] + lines.map { "  " + $0 }).joined(separator: "\n")
+    return ([head] + diffLines.map { "  " + $0 }).joined(separator: "\n")
+  }
+
+  /// The output, with `-` before missing lines, `+` before unexpected lines, and a space before common lines.
+  private var diffLines: [String] {
+    let old = OutputMatcher.normalize(expected)
+    let new = OutputMatcher.normalize(actual)
+    // Lines that differ only in generated IDs are shown as common, unless nothing else differs.
+    guard let changes = LineDifference.changes(from: old.map(Self.maskingIDs), to: new.map(Self.maskingIDs)) else {
+      return old.map { "- " + $0 } + new.map { "+ " + $0 }
+    }
+    if changes.isEmpty {
+      return zip(old, new).flatMap { one, other -> [String] in one == other ? ["  \(one)"] : ["- \(one)", "+ \(other)"]
+      }
+    }
+    var lines: [String] = []
+    var shownCount = 0
+    for change in changes {
+      lines += new[shownCount..<change.new.lowerBound].map { "  " + $0 }
+      lines += old[change.old].map { "- " + $0 }
+      lines += new[change.new].map { "+ " + $0 }
+      shownCount = change.new.upperBound
+    }
+    return lines + new[shownCount...].map { "  " + $0 }
+  }
+
+  private static func maskingIDs(_ line: String) -> [UInt8] {
+    GeneratedIDScanner.splitIntoSegments(of: line).flatMap { segment -> [UInt8] in
+      if case .text(let text) = segment { Array(text.utf8) } else { [0] }
+    }
   }
 }
 
@@ -92,50 +121,6 @@ public struct LabRunReport: Sendable, Equatable {
 
   static func formatTotals(passed: Int, failed: Int, skipped: Int) -> String {
     "\(passed) passed, \(failed) failed" + (skipped > 0 ? ", \(skipped) skipped" : "")
-  }
-}
-
-/// Computes a line diff of expected and actual output.
-enum LineDiff {
-  /// Returns the diff, with `-` before missing lines, `+` before unexpected lines, and a space before common lines.
-  static func diffLines(expected: [String], actual: [String]) -> [String] {
-    // Lines that differ only in generated IDs are shown as common.
-    let wanted = expected.map(maskingIDs)
-    let found = actual.map(maskingIDs)
-    var common = Array(repeating: Array(repeating: 0, count: found.count + 1), count: wanted.count + 1)
-    for i in wanted.indices.reversed() {
-      for j in found.indices.reversed() {
-        common[i][j] = wanted[i] == found[j] ? common[i + 1][j + 1] + 1 : max(common[i + 1][j], common[i][j + 1])
-      }
-    }
-    // If only the IDs differ, show those differences.
-    if wanted == found {
-      return zip(expected, actual).flatMap { one, other -> [String] in
-        one == other ? ["  " + one] : ["- " + one, "+ " + other]
-      }
-    }
-    var i = 0
-    var j = 0
-    var lines: [String] = []
-    while i < wanted.count || j < found.count {
-      if i < wanted.count, j < found.count, wanted[i] == found[j] {
-        lines.append("  " + actual[j])
-        i = i + 1
-        j = j + 1
-      } else if j == found.count || (i < wanted.count && common[i + 1][j] >= common[i][j + 1]) {
-        lines.append("- " + expected[i])
-        i += 1
-      } else {
-        lines.append("+ " + actual[j])
-        j += 1
-      }
-    }
-    return lines
-  }
-
-  private static func maskingIDs(_ line: String) -> String {
-    GeneratedIDScanner.splitIntoSegments(of: line).map { if case .text(let text) = $0 { text } else { "\u{0}" } }
-      .joined()
   }
 }
 

@@ -1,16 +1,16 @@
 /// Finds the fewest lines to remove and add that turn one text into another.
-enum LineDifference {
+package enum LineDifference {
   /// A run of old lines that a run of new lines replaces. One of the two may be empty.
-  struct Change {
-    var old: Range<Int>
-    var new: Range<Int>
+  package struct Change {
+    package var old: Range<Int>
+    package var new: Range<Int>
   }
 
   /// The maximum number of lines that both texts have, between their first and last difference. The search is quadratic.
   static let maxComparedLines: Int = 2_000
 
   /// Returns the changes in order, or nil if the texts exceed `maxComparedLines`.
-  static func changes(from old: [[UInt8]], to new: [[UInt8]]) -> [Change]? {
+  package static func changes(from old: [[UInt8]], to new: [[UInt8]]) -> [Change]? {
     let start = zip(old, new).prefix { $0 == $1 }.count
     let suffixLength = zip(old[start...].reversed(), new[start...].reversed()).prefix { $0 == $1 }.count
     let oldRange = start..<old.count - suffixLength

@@ -49,8 +49,4 @@ package enum ProbeFailure: Sendable, Equatable, CustomStringConvertible {
 
   package var isRedirectOrClientError: Bool { (300..<500).contains(status ?? 0) }
   package var isServerError: Bool { (500..<600).contains(status ?? 0) }
-
-  /// Whether the response had status 501. A simulated server returns that status for requests that the simulator does
-  /// not model.
-  var isNotImplemented: Bool { status == 501 }
 }

@@ -1,6 +1,7 @@
 import Applications
 import Causes
 import ExperimentPlanning
+import LabFiles
 import OSSupport
 import Scenarios
 import SimBase
@@ -118,9 +119,14 @@ extension ExperimentReport {
   /// The summary as text for a terminal with the given width.
   package func summary(width: Int) -> String {
     func wrapLines(_ text: String, firstIndent first: String = "", indent rest: String = "  ") -> [String] {
-      text.split(separator: "\n").enumerated().flatMap { index, line in
-        String(line).wrapped(toWidth: max(40, width), firstIndent: index == 0 ? first : rest, indent: rest)
+      var lines: [String] = []
+      for line in text.split(separator: "\n") {
+        let rows = line.split(separator: " ").wrapped(
+          toWidth: max(40, width), firstIndent: (lines.isEmpty ? first : rest).count, indent: rest.count,
+          widthOfWord: \.count)
+        for row in rows { lines.append((lines.isEmpty ? first : rest) + row.joined(separator: " ")) }
       }
+      return lines
     }
     func titledParagraph(_ title: String, items: [String], maxItems limit: Int = .max) -> [String] {
       let more = items.count > limit ? ["and \(items.count - limit) more in --format table"] : []
@@ -166,18 +172,6 @@ extension ExperimentReport {
 }
 
 extension String {
-  /// Breaks the text at spaces into indented lines of at most `width` characters. A longer word stays whole.
-  fileprivate func wrapped(toWidth width: Int, firstIndent: String, indent: String) -> [String] {
-    var lines: [String] = []
-    for word in split(separator: " ") {
-      if let last = lines.last, last.count + 1 + word.count <= width {
-        lines[lines.count - 1] += " " + word
-      } else {
-        lines.append((lines.isEmpty ? firstIndent : indent) + word)
-      }
-    }
-    return lines
-  }
 }
 
 extension ExperimentFinding {

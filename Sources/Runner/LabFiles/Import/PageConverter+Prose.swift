@@ -10,18 +10,16 @@ extension PageConverter {
 
   /// Converts a paragraph. Its inline commands follow it as a block, or replace it if it has no other text.
   mutating func convertParagraph(_ source: String, firstLine: Int) {
-    var elements = InlineElement.split(replacingTemplateSyntax(in: source))[...]
+    var elements = reader.elements(of: replacingTemplateSyntax(in: source), line: firstLine)[...]
     var commands: [(code: String, node: Int, line: Int)] = []
     var text = ""
     var hasProse = false
-    var line = firstLine
     while let element = elements.popFirst() {
-      defer { line += element.source.utf8.count { $0 == UInt8(ascii: "\n") } }
       let converted = markdown(for: element)
       text += converted
       if case .code(let code) = element.kind, let action = Self.takeAction(from: &elements) {
         if action.executes || (action.copies && ShellSnippet.looksLikeCommands([code])) {
-          commands.append((code, node(for: action), line))
+          commands.append((code, node(for: action), element.line))
           continue
         }
         if let name = action.words.first { addNotice("the action {{\(name)}} of `\(code.prefix(80))` is left out") }
@@ -36,7 +34,7 @@ extension PageConverter {
     }
   }
 
-  private static func takeAction(from elements: inout ArraySlice<InlineElement>) -> CodeAction? {
+  private static func takeAction(from elements: inout ArraySlice<MarkdownNode>) -> CodeAction? {
     guard var text = elements.first?.source[...], let action = CodeAction(consuming: &text) else { return nil }
     elements[elements.startIndex].source = String(text)
     return action
@@ -59,25 +57,26 @@ extension PageConverter {
     return text.replacing(/\{:[^{}]*\}/, with: "")
   }
 
-  private mutating func markdown(for element: InlineElement) -> String {
+  private mutating func markdown(for element: MarkdownNode) -> String {
     switch element.kind {
-    case .text:
-      if ["{%", "{{exec", "{{copy", "{{TRAFFIC", "[[HOST", "[[KATACODA"].contains(where: element.source.includes) {
-        addNotice("a template tag or variable in this paragraph stays as it is")
-      }
-      return HTMLText.decode(element.source)
+    case .link where element.source.hasPrefix("<"): return element.source
     case .code(let code): return code.contains("`") ? element.source : "`\(code)`"
     case .picture(let description, let target): return convertPicture(description: description, target: target)
-    case .link(let label, let target):
-      return convertLink(label: InlineElement.split(label).map { markdown(for: $0) }.joined(), target: target)
+    case .link(let target):
+      return convertLink(label: element.children.map { markdown(for: $0) }.joined(), target: target)
     case .tag("img"):
       let description = HTMLText.attribute("alt", in: element.source) ?? ""
       return convertPicture(description: description, target: HTMLText.attribute("src", in: element.source) ?? "")
-    case .tag("li"): return element.source.hasPrefix("</") ? "" : "- "
+    case .tag("li"): return element.isClosingTag ? "" : "- "
     case .tag(let name):
       if MarkdownLinter.renderedTags.contains(name) { return element.source }
       if Self.tagReplacements[name] == nil { addNotice("the HTML tag <\(name)> is left out") }
       return Self.tagReplacements[name] ?? ""
+    default:
+      if ["{%", "{{exec", "{{copy", "{{TRAFFIC", "[[HOST", "[[KATACODA"].contains(where: element.source.includes) {
+        addNotice("a template tag or variable in this paragraph stays as it is")
+      }
+      return HTMLText.decode(element.source)
     }
   }
 
@@ -87,7 +86,7 @@ extension PageConverter {
       return "\(label) (`\(target)`)"
     }
     if LinkTarget(target).isWebURL { return "[\(label)](\(target))" }
-    let leadsToHeading = page.lines.contains { $0.hasPrefix("#") && "#" + LinkTarget.anchor(ofHeading: $0) == target }
+    let leadsToHeading = headings.contains { "#" + LinkTarget.anchor(ofHeading: $0.title) == target }
     if leadsToHeading { return "[\(label)](\(target))" }
     addNotice("the link to \(target) is left out, because it works only on the original site")
     return label

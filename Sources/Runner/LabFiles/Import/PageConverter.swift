@@ -17,6 +17,8 @@ struct PageConverter {
   }
 
   let page: Page
+  let reader: MarkdownReader
+  let headings: [(level: Int, title: String)]
   var lesson: ImportedLesson
   /// The lines that have not been converted yet.
   var rest: ArraySlice<String>
@@ -38,22 +40,25 @@ struct PageConverter {
 
   private init(_ page: Page, lesson: ImportedLesson) {
     self.page = page
+    reader = MarkdownReader(linksDefinedIn: Array(Self.removingCode(from: page.lines)))
+    headings = Self.headings(in: page.lines)
     self.lesson = lesson
     rest = page.lines
     runsShellBlocks = !page.lines.contains(where: CodeAction.isMarked)
-    headingShift = page.topHeadingLevel - Self.topHeadingLevel(in: page.lines)
+    // A single `#` heading is a title, and does not divide the page.
+    let levels = headings.map(\.level).sorted()
+    headingShift = page.topHeadingLevel - (levels.dropFirst(levels.contains(1) ? 1 : 0).first ?? 1)
   }
 
   private mutating func convertNextBlock() {
     let start = rest.startIndex
     let line = rest[start].trimmed()
     origin = "\(page.path):\(start + 1)"
-    if line.isEmpty {
+    if line.isEmpty || MarkdownReader.linkDefinition(in: rest[start]) != nil {
       rest.removeFirst()
     } else if let block = ForeignCodeBlock(consuming: &rest) {
       convertCode(block, firstLine: start + 2)
-    } else if let level = Self.headingLevel(of: rest[start]) {
-      let title = rest.removeFirst().dropFirst(level).trimmed()
+    } else if let (level, title) = Self.takeHeading(from: &rest) {
       let shifted = min(6, max(page.topHeadingLevel, level + headingShift))
       if title != lesson.title {
         convertParagraph(String(repeating: "#", count: shifted) + " " + title, firstLine: start + 1)
@@ -168,6 +173,7 @@ struct PageConverter {
   private static func endsParagraph(_ line: String) -> Bool {
     let text = line.trimmed()
     let openings = ["```", "~~~", "<pre", "<!--", "<style", "<script", "<details"]
+    if MarkdownReader.linkDefinition(in: line) != nil { return true }
     return text.isEmpty || headingLevel(of: line) != nil || beginsQuiz(text) || openings.contains(where: text.hasPrefix)
   }
 
@@ -176,15 +182,30 @@ struct PageConverter {
     return (1...6).contains(level) ? level : nil
   }
 
-  /// Returns the level of the headings that divide a page. A single `#` heading is a title, and does not count.
-  private static func topHeadingLevel(in lines: ArraySlice<String>) -> Int {
-    var levels: [Int] = []
-    var rest = lines
+  private static func takeHeading(from rest: inout ArraySlice<String>) -> (level: Int, title: String)? {
+    guard let line = rest.first else { return nil }
+    if let level = headingLevel(of: line) { return (level, rest.removeFirst().dropFirst(level).trimmed()) }
+    guard let level = rest.dropFirst().first.flatMap(MarkdownReader.level(ofUnderline:)),
+      !line.hasPrefix("<"), !MarkdownReader.endsParagraph(line, after: ":")
+    else { return nil }
+    rest.removeFirst(2)
+    return (level, line.trimmed())
+  }
+
+  static func headings(in lines: ArraySlice<String>) -> [(level: Int, title: String)] {
+    var headings: [(level: Int, title: String)] = []
+    var rest = removingCode(from: lines)
     while !rest.isEmpty {
-      if ForeignCodeBlock(consuming: &rest) == nil, let level = headingLevel(of: rest.removeFirst()) {
-        levels.append(level)
-      }
+      if let heading = takeHeading(from: &rest) { headings.append(heading) } else { rest.removeFirst() }
     }
-    return levels.sorted().dropFirst(levels.contains(1) ? 1 : 0).first ?? 1
+    return headings
+  }
+
+  /// Replaces each code block by an empty line.
+  private static func removingCode(from lines: ArraySlice<String>) -> ArraySlice<String> {
+    var prose: ArraySlice<String> = []
+    var rest = lines
+    while !rest.isEmpty { prose.append(ForeignCodeBlock(consuming: &rest) == nil ? rest.removeFirst() : "") }
+    return prose
   }
 }

@@ -28,8 +28,8 @@ struct PostReader {
       body = lines[(end + 1)...]
     }
     if lesson.title.isEmpty {
-      let heading = body.prefix { !$0.hasPrefix("```") }.first { $0.hasPrefix("# ") }
-      lesson.title = heading?.dropFirst(2).trimmed() ?? relativePath
+      let headings = PageConverter.headings(in: body.prefix { !$0.hasPrefix("```") })
+      lesson.title = headings.first { $0.level == 1 }?.title ?? relativePath
     }
     if body.contains(where: { $0.includes("`{{exec") }) { lesson.nodeNamePrefix = ScenarioReader.nodeNamePrefix }
     PageConverter.convert(PageConverter.Page(path: relativePath, folder: folder, lines: body), into: &lesson)

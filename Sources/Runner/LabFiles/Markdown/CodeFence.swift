@@ -2,16 +2,17 @@ import SimBase
 
 /// The opening line of a fenced code block.
 struct CodeFence {
-  /// The backticks.
+  /// The backticks or tildes.
   var marks: String
   /// The first word after the backticks, such as `console`.
   var kind: String
   /// The rest of the line.
   var argument: String
 
-  /// Parses a line. Returns nil if it does not begin with three or more backticks.
-  init?(_ line: String) {
-    marks = String(line.prefix { $0 == "`" })
+  /// Parses a line. Returns nil if it does not begin with three or more marks. Tildes fence only text.
+  init?(_ line: String, allowsTildes: Bool = false) {
+    let mark: Character = allowsTildes && line.hasPrefix("~") ? "~" : "`"
+    marks = String(line.prefix { $0 == mark })
     guard marks.count >= 3 else { return nil }
     let fields = line.dropFirst(marks.count).trimmed().split(separator: " ", maxSplits: 1).map(String.init)
     kind = fields.first ?? ""
@@ -19,7 +20,7 @@ struct CodeFence {
   }
 
   func isClosed(by line: String) -> Bool {
-    line.hasPrefix(marks) && line.allSatisfy { $0 == "`" || $0 == " " }
+    line.hasPrefix(marks) && line.allSatisfy { $0 == marks.first || $0 == " " }
   }
 
   /// Returns the indices of the lines of all fenced code blocks, including their fences and indented blocks.

@@ -8,10 +8,9 @@ struct LinkTarget {
     text = target.hasPrefix("<") && target.hasSuffix(">") ? target.dropFirst().dropLast() : target[...]
   }
 
-  /// Returns a heading's anchor, formed as on GitHub: `## Lose one!` is `lose-one`.
-  static func anchor(ofHeading line: String) -> String {
-    let title = line.drop { $0 == "#" }.trimmed().lowercased()
-    return title.filter { $0.isLetter || $0.isNumber || " -_".contains($0) }.replacing(" ", with: "-")
+  /// Returns a heading's anchor, formed as on GitHub: `Lose one!` is `lose-one`.
+  static func anchor(ofHeading title: String) -> String {
+    title.lowercased().filter { $0.isLetter || $0.isNumber || " -_".contains($0) }.replacing(" ", with: "-")
   }
 
   /// Whether the target names a scheme or a host.

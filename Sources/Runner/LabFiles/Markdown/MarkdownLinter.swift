@@ -5,8 +5,6 @@ import SimBase
 package struct MarkdownLinter {
   /// The HTML elements that the dashboard renders.
   static let renderedTags: Set<String> = ["details", "summary", "br", "kbd"]
-  /// The HTML elements that the dashboard also renders, although Markdown has its own syntax for them.
-  private static let styleTags: Set<String> = ["b", "strong", "i", "em", "code"]
 
   private let document: LabDocument
   private let file: String
@@ -21,25 +19,27 @@ package struct MarkdownLinter {
 
   /// One line for each problem, with its file and line.
   package var warnings: [String] {
-    let problems: [LabFileError] = document.inlineElements.compactMap { line, element in
-      problem(with: element).map { LabFileError(line: line, $0) }
+    let problems: [LabFileError] = document.markdownNodes.compactMap { element in
+      problem(with: element).map { LabFileError(line: element.line, $0) }
     }
     return (document.warnings + problems).map { "\(file):\($0.line): warning: \($0.message)".printable }
   }
 
-  private func problem(with element: InlineElement) -> String? {
+  private func problem(with element: MarkdownNode) -> String? {
     switch element.kind {
-    case .text, .code: return nil
     case .tag(let name):
-      if Self.renderedTags.union(Self.styleTags).contains(name) || element.source.hasPrefix("</") { return nil }
+      if Self.renderedTags.contains(name) || MarkdownReader.styleTags[name] != nil || element.isClosingTag {
+        return nil
+      }
       return "the HTML tag <\(name)> will be shown as text: write Markdown instead"
     case .picture(_, let target):
       do { _ = try LabPicture(target: target, inFolder: folder) } catch {
         return "the picture \(target) will not be shown: \(error)"
       }
       return nil
-    case .link(_, let target):
+    case .link(let target):
       return problem(withLinkTo: LinkTarget(target)).map { "the link to \(target) will not work: \($0)" }
+    default: return nil
     }
   }
 
@@ -69,10 +69,8 @@ package struct MarkdownLinter {
 
 extension LabDocument {
   fileprivate var headingAnchors: [String] {
-    let lines = prose.map { source.lines[$0 - 1].text }
-    let codeLines = CodeFence.indicesOfCodeBlocks(in: lines)
-    return lines.indices.filter { !codeLines.contains($0) && lines[$0].hasPrefix("#") }.map {
-      LinkTarget.anchor(ofHeading: lines[$0])
+    markdown(ofLines: Set(prose)).flatMap(\.flattened).compactMap {
+      if case .heading(_, let anchor) = $0.kind { anchor } else { nil }
     }
   }
 }

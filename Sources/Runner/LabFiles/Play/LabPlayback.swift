@@ -136,6 +136,8 @@ public final class LabPlayback {
     return finding
   }
 
+  var markdownReader: MarkdownReader { runner.document.markdownReader }
+
   /// Returns the hints of an exercise, each with a label such as `Hint 1 of 2:`.
   func hints(for check: ExerciseCheck) -> ArraySlice<String> {
     let hints = runner.document.hints.filter { $0.exercise == check.name }

@@ -63,7 +63,7 @@ public struct LabPresenter {
   private mutating func presentStep(_ step: PlaybackStep) throws {
     switch step.kind {
     case .passage(let passage):
-      let lines = MarkdownRenderer(stage: stage).renderLines(of: passage)
+      let lines = render(markdown: passage.joined(separator: "\n"))
       if !lines.isEmpty {
         guard try waitForKeyToContinue(showing: "…", endsAtAnyKey: true) else { return }
         stage.printLines((stage.endsWithGap ? [] : [""]) + lines + [""])
@@ -132,8 +132,7 @@ public struct LabPresenter {
     while ending == nil {
       switch readLine() {
       case ("hint", _):
-        let hint = DecodedTextFile.lines(of: hints.popFirst() ?? LabPlayback.noMoreHints)
-        stage.printLines(MarkdownRenderer(stage: stage).renderLines(of: hint))
+        stage.printLines(render(markdown: hints.popFirst() ?? LabPlayback.noMoreHints))
       case ("solve", _), (_, .tab), (_, .forward): return
       case ("", .enter):
         let finding = performance.attemptExercise(check)
@@ -199,5 +198,9 @@ public struct LabPresenter {
       output.indices.filter { last == nil || $0 == last || !OutputLineNormalizer.isProgressLine(output[$0]) }.map {
         output[$0]
       })
+  }
+
+  private func render(markdown: String) -> [String] {
+    MarkdownRenderer(stage: stage).renderLines(of: performance.markdownReader.blocks(of: markdown))
   }
 }

@@ -75,7 +75,7 @@ final class BuiltInProgramProcess {
     case "docker": return runDocker(rest)
     case "docker-compose": return Int(ComposeCommandLine.run(rest, as: .standalone, in: self))
     case "docker-machine": return Int(MachineCommandLine.run(rest, engine: Self.laptopAddress, in: self))
-    case "curl": return Int(CurlCommandLine.run(rest, in: self))
+    case "curl": return EngineCurlRunner(rest, in: self).run()
     case "clear": return printMessageAndReturnStatus("\u{1B}[H\u{1B}[2J")
     case "hostname" where rest.isEmpty:
       return printMessageAndReturnStatus(shell.files.tree.readText("/etc/hostname") ?? machine.name + "\n")

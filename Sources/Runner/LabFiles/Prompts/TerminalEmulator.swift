@@ -1,3 +1,5 @@
+import OSSupport
+
 /// A minimal terminal emulator that computes the final text of output, such as progress bars, that overwrites itself.
 ///
 /// It supports the sequences that Docker uses: cursor up, down and to a column, and erase line. Colours are dropped.
@@ -13,6 +15,15 @@ package struct TerminalEmulator {
     var rest = bytes[...]
     while let byte = rest.popFirst() { screen.interpretByte(byte, remainingBytes: &rest) }
     return Array(screen.lines.joined(separator: [0x0A]))
+  }
+
+  /// Returns the last screen that the bytes draw, as printable text that is no longer than they are.
+  package static func lastScreen(of bytes: ArraySlice<UInt8>) -> String {
+    // Full-screen programs, such as `watch`, move the cursor home before each frame.
+    let frameStart = bytes.indices.last { bytes[$0...].starts(with: "\u{1B}[H".utf8) } ?? bytes.startIndex
+    var text = finalText(of: Array(bytes[frameStart...])).filter { $0 >= 0x20 || $0 == 0x09 || $0 == 0x0A }
+    while text.last == 0x0A { text.removeLast() }
+    return String(decoding: text.suffix(bytes.count), as: UTF8.self).printable
   }
 
   private mutating func interpretByte(_ byte: UInt8, remainingBytes rest: inout ArraySlice<UInt8>) {

@@ -27,7 +27,10 @@ extension DashboardLesson {
         case .block(let line):
           if !isInterrupted { isInterrupted = !tryRunBlock(atLine: line, messages: &messages) }
           sendChanges()
-          server.sendMessage(["is": "clicked", "line": .int(Int64(line)), "sentences": .stringArray(messages)])
+          let trees = messages.compactMap { session.lesson?.tree(ofLine: $0) }
+          server.sendMessage([
+            "is": "clicked", "line": .int(Int64(line)), "sentences": .stringArray(messages), "trees": .array(trees),
+          ])
         case .preparation(let section): prepareLab(section: section)
         }
         jobs.removeFirst()

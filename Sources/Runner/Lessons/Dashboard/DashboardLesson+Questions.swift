@@ -55,7 +55,7 @@ extension DashboardLesson {
     let isRevealed = answer.isTested || lesson.block(testing: question) == nil
     let outcome: JSON = [
       "correct": .integers(question.options.indices.filter { question.options[$0].isCorrect }),
-      "explanation": .string(question.explanation),
+      "explanation": lesson.tree(of: question.explanation),
     ]
     return [
       "question": .string(question.name), "choices": .integers(answer.choices), "text": .string(answer.text),

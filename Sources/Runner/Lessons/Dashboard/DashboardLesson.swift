@@ -178,7 +178,8 @@ final class DashboardLesson {
     shownState = nil
     let sections = lesson.document.sections.map { ["title": .string($0.title), "line": .int(Int64($0.line))] as JSON }
     server.sendMessage([
-      "is": "book", "id": .string(lesson.id), "title": .string(lesson.document.title), "parts": lesson.parts,
+      "is": "book", "id": .string(lesson.id), "title": .string(lesson.document.title), "parts": .array(lesson.parts),
+      "trees": .array(lesson.stepTrees),
       "sections": .array(sections), "hasTranslation": .bool(lesson.translation != nil),
       // The page uses this stamp to detect that the lab was recreated.
       "labStamp": .string(FileChangeFingerprint(folder.formedPath)?.description ?? ""),
@@ -194,7 +195,7 @@ final class DashboardLesson {
     let exercises = lesson.document.checks.map { check -> JSON in
       let hints = lesson.hints(ofExercise: check.name).prefix(responses.hintCounts[check.name] ?? 0)
       return [
-        "name": .string(check.name), "hints": .stringArray(Array(hints)),
+        "name": .string(check.name), "hints": .array(hints.map(lesson.tree(of:))),
         "unmetGoals": state.unmetGoalCounts[check.name].map { .int(Int64($0)) } ?? .null,
       ]
     }

@@ -45,30 +45,36 @@ extension Lesson {
     }
   }
 
-  /// The prose, command blocks, files, questions and exercises, in file order. Notes, wrong solutions and the set-up are
-  /// omitted.
-  var parts: JSON {
+  /// The command blocks, files, questions and exercises, in file order. Notes, wrong solutions and the set-up are omitted.
+  var parts: [JSON] {
     var parts: [JSON] = blocks.map { ["line": .int(Int64($0[0].line)), "commands": Lesson.encodeCommands($0)] }
-    var proseLines = Set(document.prose)
     for case .file(let file) in document.items {
-      proseLines.subtract(file.line...file.line + file.text.utf8.count { $0 == 0x0A } + 1)
       parts.append([
         "line": .int(Int64(file.line)), "file": .string(file.path), "place": .string(file.machine.name),
         "text": .string(file.text),
       ])
     }
-    parts += document.checks.map(encodeExercise) + document.questions.map(encodeQuestion) + encodeProse(proseLines)
-    return .array(parts.sorted { ($0["line"].int ?? 0) < ($1["line"].int ?? 0) })
+    parts += document.checks.map(encodeExercise) + document.questions.map(encodeQuestion)
+    return parts.sorted { ($0["line"].int ?? 0) < ($1["line"].int ?? 0) }
   }
 
-  /// Returns a part for each run of consecutive lines within one section.
-  private func encodeProse(_ lines: Set<Int>) -> [JSON] {
-    let starts = lines.filter { !lines.contains($0 - 1) }.union(document.sections.map(\.line))
-    return starts.map { first in
-      let run = (first...).prefix { $0 == first || lines.contains($0) && !starts.contains($0) }
-      return ["line": .int(Int64(first)), "prose": .stringArray(run.map { document.source.lines[$0 - 1].text })]
+  /// The prose of each step as a tree, in which a node stands for each of the step's parts.
+  var stepTrees: [JSON] {
+    var prose = Set(document.prose)
+    for case .file(let file) in document.items {
+      prose.subtract(file.line...file.line + file.text.utf8.count { $0 == 0x0A } + 1)
+    }
+    let partLines = Set(parts.compactMap { $0["line"].int.map(Int.init) })
+    // The first step also has the introduction.
+    let bounds = [1] + document.sections.dropFirst().map(\.line) + [document.source.lines.count + 1]
+    return zip(bounds, bounds.dropFirst()).map {
+      document.markdown(ofLines: prose.intersection($0..<$1), partLines: partLines.intersection($0..<$1)).json
     }
   }
+
+  package func tree(of markdown: String) -> JSON { document.markdownReader.blocks(of: markdown).json }
+
+  package func tree(ofLine markdown: String) -> JSON { document.markdownReader.spans(of: markdown).json }
 
   private func encodeExercise(_ check: ExerciseCheck) -> JSON {
     [
@@ -81,8 +87,9 @@ extension Lesson {
   private func encodeQuestion(_ question: LabQuestion) -> JSON {
     [
       "line": .int(Int64(question.line)), "question": .string(question.name),
-      "kind": question.kind == .quiz ? "quiz" : "prediction", "text": .string(question.text),
-      "options": .stringArray(question.options.map(\.text)), "allowsSeveral": .bool(question.allowsSeveralChoices),
+      "kind": question.kind == .quiz ? "quiz" : "prediction", "text": tree(of: question.text),
+      "options": .array(question.options.map { tree(ofLine: $0.text) }),
+      "allowsSeveral": .bool(question.allowsSeveralChoices),
       "block": block(testing: question).map { .int(Int64($0[0].line)) } ?? .null,
     ]
   }

@@ -49,7 +49,7 @@ extension LiveLabSession {
     let command = StudentCommand(
       script: String(script.unicodeScalars.prefix(StudentCommand.maxScriptLength)).printable,
       machine: String(machine.name.unicodeScalars.prefix(StudentCommand.maxScriptLength)).printable,
-      output: omission + PlainTextScreen(output.suffix(StudentCommand.outputByteLimit)).text,
+      output: omission + TerminalEmulator.lastScreen(of: output.suffix(StudentCommand.outputByteLimit)),
       exitStatus: exitStatus,
       isFailure: !isExpected && ![nil, 0, Self.interruptedStatus].contains(exitStatus),
       endedAt: SystemTimeSource.system.date().unixNanoseconds / 1_000_000_000)

@@ -46,7 +46,7 @@ export function lessonExerciseView(part, context) {
     isWatched && el('progress', { max: part.goalCount, value: part.goalCount - unmetGoals, 'aria-hidden': true }),
     blockRemarksView(part, context),
     el('div', { 'aria-live': 'polite' }, hints.map((hint, index) => el('div', { class: 'lesson-hint callout' },
-      el('p', { class: 'eyebrow' }, t('Hint {number}', { number: index + 1 })), markdown.text(hint)))),
+      el('p', { class: 'eyebrow' }, t('Hint {number}', { number: index + 1 })), markdown(hint)))),
     el('div', { class: 'bar' },
       blockButton(part, context, t('Check {exercise}', part), t('Check')),
       hints.length < part.hintCount && el('button', { class: 'small', onclick: () => request('hint') },
@@ -90,10 +90,10 @@ function blockButton(part, context, label, content) {
 }
 
 function blockRemarksView(part, context) {
-  const { order, sentences = [] } = context.lesson.runs.get(part.line) ?? {};
+  const { order, trees = [] } = context.lesson.runs.get(part.line) ?? {};
   return el('div', { class: 'lesson-remarks', 'aria-live': 'polite' },
     order && outOfOrderView(part, order.skipped, context),
-    sentences.map(sentence => el('p', { class: 'callout warn' }, context.markdown.spans(sentence))));
+    trees.map(tree => el('p', { class: 'callout warn' }, context.markdown(tree))));
 }
 
 function outOfOrderView(part, skippedLine, context) {

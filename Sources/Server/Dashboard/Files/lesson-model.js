@@ -1,16 +1,16 @@
 // A lesson's steps and the student's progress, from the server's `book` and `progress` messages. A step is a `##`
 // section; the first also has the introduction. Steps count from 1, and parts are identified by their first line.
-import { headingAnchor } from './lesson-markdown.js';
+import { hasAnchor } from './lesson-markdown.js';
 import { englishLessonID } from './lesson-names.js';
 
 export class LessonModel {
   progress = null;
-  // What happened to the blocks that were clicked on this page: { isRunning, sentences, order } by line.
+  // What happened to the blocks that were clicked on this page: { isRunning, sentences, trees, order } by line.
   runs = new Map();
   #doneLines = new Set();
   #scripts = new Map();
 
-  constructor({ id, title, parts, sections, hasTranslation, labStamp }) {
+  constructor({ id, title, parts, trees, sections, hasTranslation, labStamp }) {
     this.id = id;
     this.parts = parts;
     this.hasTranslation = hasTranslation;
@@ -18,7 +18,9 @@ export class LessonModel {
     // This stays the same when the text is edited or translated.
     this.key = `${englishLessonID(id)} ${labStamp}`;
     this.steps = (this.hasSections ? sections : [{ title: title || id, line: 1 }])
-      .map((section, index) => ({ number: index + 1, title: section.title.replaceAll('`', ''), line: section.line, parts: [] }));
+      .map((section, index) => ({
+        number: index + 1, title: section.title.replaceAll('`', ''), line: section.line, tree: trees[index], parts: [],
+      }));
     for (const part of parts) this.stepAt(part.line).parts.push(part);
   }
 
@@ -33,8 +35,7 @@ export class LessonModel {
   }
 
   stepWithAnchor(anchor) {
-    const isHeading = line => /^#{1,6} /.test(line) && headingAnchor(line.replace(/^#+/, '')) === anchor;
-    return this.steps.find(step => step.parts.some(part => part.prose?.some(isHeading)));
+    return this.steps.find(step => hasAnchor(step.tree, anchor));
   }
 
   scriptAt(line) {
@@ -56,13 +57,13 @@ export class LessonModel {
   }
 
   isStepDone(step) {
-    const tasks = step.parts.filter(part => !part.prose && part.kind !== 'prediction');
+    const tasks = step.parts.filter(part => part.kind !== 'prediction');
     return tasks.length > 0 ? tasks.every(part => this.isDone(part)) : step.number <= this.progress.section;
   }
 
   // The step at which the student should continue. It skips no step that has only text.
   get labStep() {
-    const last = this.parts.findLast(part => !part.prose && !part.question && this.isDone(part));
+    const last = this.parts.findLast(part => !part.question && this.isDone(part));
     return last ? Math.min(this.progress.section, this.stepAt(last.line).number + 1) : 1;
   }
 
@@ -70,7 +71,7 @@ export class LessonModel {
     return this.parts.filter(part => part.block === block.line);
   }
 
-  // Returns the parts of a step that may be shown, and what the rest waits for: 'answer', 'run' or null.
+  // Returns the parts of a step that may be shown, the `lastLine` shown, and what the rest waits for: 'answer', 'run' or null.
   unfold(step) {
     const parts = [];
     for (const part of step.parts) {
@@ -78,9 +79,9 @@ export class LessonModel {
       // A prediction from an earlier step is asked again before its block, in case the student has skipped that step.
       const unanswered = [...predictions, part].find(each => each.kind === 'prediction' && !this.answerTo(each));
       parts.push(unanswered ?? part);
-      if (unanswered) return { parts, waitsFor: 'answer' };
-      if (predictions.some(prediction => !this.answerTo(prediction).outcome)) return { parts, waitsFor: 'run' };
+      if (unanswered) return { parts, lastLine: part.line, waitsFor: 'answer' };
+      if (predictions.some(prediction => !this.answerTo(prediction).outcome)) return { parts, lastLine: part.line, waitsFor: 'run' };
     }
-    return { parts, waitsFor: null };
+    return { parts, lastLine: Infinity, waitsFor: null };
   }
 }

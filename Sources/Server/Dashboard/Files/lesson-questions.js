@@ -13,7 +13,7 @@ export function lessonQuestionView(part, context) {
     'data-key': part.line,
   },
   el('p', { class: 'eyebrow' }, part.kind === 'quiz' ? t('Quiz') : t('Predict')),
-  el('div', { id: textID, class: 'lesson-question-text' }, context.markdown.text(part.text)),
+  el('div', { id: textID, class: 'lesson-question-text' }, context.markdown(part.text)),
   answer ? givenAnswerView(part, answer, context) : answerFormView(part, context),
   !part.block && answerOutcomeView(part, context));
 }
@@ -28,8 +28,8 @@ export function answerOutcomeView(part, { lesson, markdown }) {
     ? [t('Correct.'), t('Not quite.')] : [t('You predicted it.'), t('Not what you predicted.')];
   return el('div', { class: ['lesson-outcome callout', isRight ? 'good' : 'warn'], role: 'status' },
     el('p', {}, el('strong', {}, verdicts[isRight ? 0 : 1]),
-      part.block && [' ', el('br'), t('The answer:'), ' ', markdown.spans(part.options[correct[0]])]),
-    markdown.text(explanation));
+      part.block && [' ', el('br'), t('The answer:'), ' ', markdown(part.options[correct[0]])]),
+    markdown(explanation));
 }
 
 function answerFormView(part, context) {
@@ -53,7 +53,7 @@ function answerFormView(part, context) {
   const field = part.allowsSeveral ? { type: 'checkbox' } : { type: 'radio', required: '' };
   return el('form', { onsubmit },
     part.options.map((option, value) => el('label', { class: 'lesson-option' },
-      el('input', { ...field, name: 'choice', value }), el('span', {}, context.markdown.spans(option)))),
+      el('input', { ...field, name: 'choice', value }), el('span', {}, context.markdown(option)))),
     el('div', { class: 'bar' }, submitButton,
       part.allowsSeveral && el('span', { class: 'muted' }, t('Choose all that apply.'))));
 }
@@ -70,6 +70,6 @@ function givenAnswerView(part, { choices, text, outcome }, { markdown }) {
     const isChosen = choices.includes(index);
     const isCorrect = outcome?.correct.includes(index);
     // A prediction shrinks to the chosen option, which leaves room for its block and the explanation.
-    return (isChosen || !part.block) && row(markdown.spans(option), isChosen, isCorrect);
+    return (isChosen || !part.block) && row(markdown(option), isChosen, isCorrect);
   });
 }

@@ -2,7 +2,7 @@
 import { el, patch } from './dom.js';
 import { t } from './language.js';
 import { commandBlockView, fileBlockView, lessonExerciseView } from './lesson-blocks.js';
-import { MarkdownRenderer } from './lesson-markdown.js';
+import { markdownViews } from './lesson-markdown.js';
 import { lessonLanguage } from './lesson-names.js';
 import { answerOutcomeView, lessonQuestionView } from './lesson-questions.js';
 
@@ -10,7 +10,7 @@ const unfoldMarginPixels = 12;
 
 export class LessonText {
   element = el('div', { class: 'lesson-text', tabindex: 0 });
-  markdown = new MarkdownRenderer(this);
+  markdown = tree => markdownViews(tree, this);
   lesson = null;
   // The first block, question or exercise of the step that is still to be done.
   nextPart = null;
@@ -93,24 +93,26 @@ export class LessonText {
   }
 
   #render() {
-    const { parts, waitsFor } = this.lesson.unfold(this.#step);
+    const { parts, waitsFor, lastLine } = this.lesson.unfold(this.#step);
+    const previous = this.#shown;
+    this.#shown = { parts, lastLine };
     const hadFocus = this.element.contains(document.activeElement);
     const heightBefore = this.element.scrollHeight;
-    this.nextPart = parts.find(part => !part.prose && !this.lesson.isDone(part));
+    this.nextPart = parts.find(part => !this.lesson.isDone(part));
     this.#foldCount = 0;
     this.element.lang = lessonLanguage(this.lesson.id);
     patch(this.element, el('div', {},
-      this.markdown.blocks(parts.flatMap(part => part.prose ?? this.#partViews(part))),
+      markdownViews(this.#step.tree, this, lastLine),
       waitsFor && el('p', { class: 'lesson-gate' },
         waitsFor === 'answer' ? t('Answer to go on') : t('Run or type these commands to see the answer'))));
     const active = this.#elementOf(this.#activePart);
-    if (this.#shown && parts.length > this.#shown.length) this.#scrollPast(this.#shown.at(-1));
+    if (previous && lastLine > previous.lastLine) this.#scrollPast(previous.parts.at(-1));
     else if (active && this.element.scrollHeight > heightBefore) this.#scrollToShow(active, active);
     if (hadFocus && !this.element.contains(document.activeElement)) (active ?? this.element).focus({ preventScroll: true });
-    this.#shown = parts;
   }
 
-  #partViews(part) {
+  part(line) {
+    const part = this.#shown.parts[this.#step.parts.findIndex(each => each.line === line)];
     if (part.question) return [lessonQuestionView(part, this)];
     if (part.exercise) return [lessonExerciseView(part, this)];
     if (part.file) return [fileBlockView(part, this)];

@@ -40,7 +40,7 @@ export class LessonView {
     connection.on('book', message => this.#open(new LessonModel(message)));
     connection.on('progress', progress => this.#showProgress(progress));
     connection.on('order', order => this.#updateRun(order.line, { order }));
-    connection.on('clicked', ({ line, sentences }) => this.#updateRun(line, { isRunning: false, sentences }));
+    connection.on('clicked', ({ line, sentences, trees }) => this.#updateRun(line, { isRunning: false, sentences, trees }));
     connection.on('lost', () => {
       this.#lesson?.runs.clear();
       this.#render();

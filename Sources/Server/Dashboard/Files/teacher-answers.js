@@ -2,11 +2,11 @@
 // only on request.
 import { el } from './dom.js';
 import { t } from './language.js';
-import { MarkdownRenderer } from './lesson-markdown.js';
+import { markdownViews } from './lesson-markdown.js';
 import { TitledDialog } from './teacher-dialog.js';
 import { lessonSummary } from './teacher-roster.js';
 
-const questionRenderer = new MarkdownRenderer({
+const questionViews = tree => markdownViews(tree, {
   link: (_target, children) => children,
   picture: (_target, description) => description,
   // Folded text may hold the answer.
@@ -69,20 +69,20 @@ export class AnswersDialog {
 
   #tally(question) {
     return el('section', { class: 'tally', tabindex: '0', 'aria-label': t('Answers') },
-      el('div', { class: 'question' }, questionRenderer.text(question.text)),
+      el('div', { class: 'question' }, questionViews(question.textTree)),
       question.options.length > 0
         ? el('ol', {}, question.options.map(option => this.#option(option, question.answered)))
         : this.#showsVotes && el('ul', {}, question.texts.map(text => el('li', { class: 'card', dir: 'auto' }, text))),
       this.#isRevealed && question.explanation
-        && el('div', { class: 'callout good' }, questionRenderer.text(question.explanation)));
+        && el('div', { class: 'callout good' }, questionViews(question.explanationTree)));
   }
 
-  #option({ text, correct, count }, answered) {
+  #option({ textTree, correct, count }, answered) {
     const isMarked = this.#isRevealed && correct;
     const percent = this.#showsVotes ? 100 * count / (answered || 1) : 0;
     return el('li', { class: isMarked && 'good' },
       el('p', {},
-        el('span', {}, questionRenderer.spans(text), ' ', isMarked && el('span', { class: 'tag' }, `✓ ${t('Right answer')}`)),
+        el('span', {}, questionViews(textTree), ' ', isMarked && el('span', { class: 'tag' }, `✓ ${t('Right answer')}`)),
         this.#showsVotes && el('strong', { class: 'votes' }, count)),
       el('div', { class: 'meter' }, el('span', { style: { width: `${percent}%` } })));
   }

@@ -94,7 +94,7 @@ enum ServiceSpecValidator {
 
   private static func validateContainerSpec(_ container: ContainerSpec) throws(SwarmControlAPIError) {
     if container.image.isEmpty { throw .imageMissing }
-    if !ImageReferenceValidator.isValid(container.image) { throw .imageInvalid(container.image) }
+    if (try? ImageReference(container.image)) == nil { throw .imageInvalid(container.image) }
     var mountPoints = SortedMap<String, Bool>()
     for mount in container.mounts {
       if mountPoints.contains(mount.target) { throw .duplicateMountPoint(mount.target) }
