@@ -70,7 +70,7 @@ enum CommandLineIO {
   static func executablePath(of name: String) -> String? {
     guard let path = environmentVariable("PATH") else { return nil }
     return path.split(separator: ":").map { "\($0)/\(name)" }.first {
-      access($0, X_OK) == 0 && resolvingSymlinks($0) != executable
+      access($0, X_OK) == 0 && Files.resolvingSymlinks($0) != executable
     }
   }
 
@@ -85,14 +85,7 @@ enum CommandLineIO {
   }
 
   /// The path of this binary.
-  static let executable: String = resolvingSymlinks(CurrentProcess.executable)
-
-  /// Returns a path with its symbolic links resolved, or unchanged if it does not exist.
-  static func resolvingSymlinks(_ path: String) -> String {
-    guard let found = realpath(path, nil) else { return path }
-    defer { free(found) }
-    return String(cString: found)
-  }
+  static let executable: String = Files.resolvingSymlinks(CurrentProcess.executable)
 
   static func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 

@@ -88,7 +88,7 @@ final class CurrentProcessCLIHost: CLIHost {
 
   func listDirectory(_ folder: String) -> [String] { Files.allEntryNames(in: folder).sorted() }
 
-  func resolvingSymlinks(_ path: String) -> String { CommandLineIO.resolvingSymlinks(path) }
+  func resolvingSymlinks(_ path: String) -> String { Files.resolvingSymlinks(path) }
 
   func linkTarget(_ path: String) -> String? {
     var buffer = [CChar](repeating: 0, count: 4_096)

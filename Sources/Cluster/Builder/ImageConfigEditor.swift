@@ -1,3 +1,4 @@
+import Shell
 import SimBase
 import SimSockets
 import Workloads
@@ -101,18 +102,8 @@ public struct ImageConfigEditor: Sendable {
 
   /// Resolves a path against the working directory.
   public func absolutePath(_ path: String) -> String {
-    if path.hasPrefix("/") { return ImageConfigEditor.normalizePath(path) }
-    return ImageConfigEditor.normalizePath(
-      (config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
-  }
-
-  /// Normalises a path by removing repeated slashes, `.` and `..`.
-  static func normalizePath(_ path: String) -> String {
-    var parts: [Substring] = []
-    for part in path.split(separator: "/") where part != "." {
-      if part == ".." { _ = parts.popLast() } else { parts.append(part) }
-    }
-    return "/" + parts.joined(separator: "/")
+    if path.hasPrefix("/") { return FileTree.normalizedPath(path) }
+    return FileTree.normalizedPath((config.workingDirectory.isEmpty ? "/" : config.workingDirectory) + "/" + path)
   }
 
   /// Applies a `LABEL` instruction without expanding variables, as is done for labels that the client passes with

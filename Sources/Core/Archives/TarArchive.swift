@@ -218,7 +218,7 @@ public struct TarArchive: Sendable {
   private static func parseEntry(
     overrides records: NextEntryHeaderOverrides, typeFlag kind: Unicode.Scalar, header block: [UInt8], content: [UInt8]
   ) -> Item? {
-    let path = normalizedPath(records.path ?? entryName(of: block))
+    let path = cleanPath("/" + (records.path ?? entryName(of: block)))
     let target = records.target ?? parseCString(block[157..<257])
     let mode = UInt16(truncatingIfNeeded: parseOctal(block[100..<108]) ?? 0o644) & 0o7777
     var item = Item(path: path, kind: .directory, mode: mode, seconds: parseOctal(block[136..<148]) ?? 0)
@@ -226,21 +226,12 @@ public struct TarArchive: Sendable {
     item.group = records.group ?? parseOwnerID(block[116..<124])
     switch kind {
     case "0", "7", "\0": item.kind = .file(content)
-    case "1": item.kind = .hardLink(normalizedPath(target))
+    case "1": item.kind = .hardLink(cleanPath("/" + target))
     case "2": item.kind = .link(target)
     case "5": break
     default: return nil
     }
     return item
-  }
-
-  /// Returns the path from the archive's root with `.` and `..` resolved. It cannot escape the root.
-  private static func normalizedPath(_ name: String) -> String {
-    var parts: [Substring] = []
-    for part in name.split(separator: "/") where part != "." {
-      if part == ".." { _ = parts.popLast() } else { parts.append(part) }
-    }
-    return "/" + parts.joined(separator: "/")
   }
 
   private static func entryName(of block: [UInt8]) -> String {

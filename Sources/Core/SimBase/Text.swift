@@ -97,6 +97,17 @@ extension StringProtocol {
     let missing = width - count
     return missing > 0 ? self + String(repeating: " ", count: missing) : String(self)
   }
+
+  /// Pads the string on the left to `width` characters.
+  public func leftPadded(to width: Int, with filler: Character = " ") -> String {
+    String(repeating: filler, count: Swift.max(0, width - count)) + self
+  }
+
+  /// The decimal number without the zeros at the end of its fraction, and without a point that is then last.
+  public var withoutTrailingZeros: String {
+    guard contains("."), let last = lastIndex(where: { $0 != "0" }) else { return String(self) }
+    return String(self[last] == "." ? self[..<last] : self[...last])
+  }
 }
 
 /// Returns the first of the `known` words that is closest to `word`, ignoring case; nil if none is within the given
@@ -134,4 +145,13 @@ extension UnsafeBufferPointer<UInt8> {
     guard let first = pattern.first else { return 0 }
     return indices.first { self[$0] == first && self[$0...].starts(with: pattern) }
   }
+}
+
+/// Returns the path without repeated slashes, `.` and `..`. It cannot leave its root.
+public func cleanPath(_ path: String) -> String {
+  var parts: [Substring] = []
+  for part in path.split(separator: "/") where part != "." {
+    if part == ".." { _ = parts.popLast() } else { parts.append(part) }
+  }
+  return (path.hasPrefix("/") ? "/" : "") + parts.joined(separator: "/")
 }

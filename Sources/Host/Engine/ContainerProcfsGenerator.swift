@@ -66,7 +66,7 @@ struct ContainerProcfsGenerator: Sendable {
     let held = ["", "0", "root"].contains(config.value.user.prefix { $0 != ":" }) ? bound : []
     let sets: [(String, LinuxCapabilities)] = [("Inh", []), ("Prm", held), ("Eff", held), ("Bnd", bound), ("Amb", [])]
     let powers = sets.map {
-      "\nCap\($0):\t" + String($1.rawValue, radix: 16).rightAligned(toWidth: 16, paddingWith: "0")
+      "\nCap\($0):\t" + String($1.rawValue, radix: 16).leftPadded(to: 16, with: "0")
     }
     return [
       "cgroup": host.value.cgroupnsMode == "host" ? "0::/system.slice/docker-\(id).scope" : "0::/",
@@ -90,10 +90,10 @@ struct ContainerProcfsGenerator: Sendable {
     let heading = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode"
     var tables: SortedMap<String, String> = ["tcp": heading, "tcp6": heading, "udp": heading, "udp6": heading]
     for (index, port) in ports.enumerated() {
-      let number = String(port.number, radix: 16, uppercase: true).rightAligned(toWidth: 4, paddingWith: "0")
+      let number = String(port.number, radix: 16, uppercase: true).leftPadded(to: 4, with: "0")
       let state = port.transport == .tcp ? "0A" : "07"
       tables[port.transport == .tcp ? "tcp" : "udp", default: heading] +=
-        "\n\(String(index).rightAligned(toWidth: 4)): 00000000:\(number) 00000000:0000 \(state) 00000000:00000000 "
+        "\n\(String(index).leftPadded(to: 4)): 00000000:\(number) 00000000:0000 \(state) 00000000:00000000 "
         + "00:00000000 00000000     0        0 \(10_000 + index) 1 0000000000000000 100 0 0 10 0"
     }
     return tables
@@ -172,12 +172,5 @@ extension Engine {
       cpus: hardware.cpus, memory: hardware.memory, architecture: hardware.architecture,
       isDiskFull: machineFaults(in: container.id).isDiskFull,
       now: now)
-  }
-}
-
-extension String {
-  /// Returns the string right-aligned in a column of `width` characters.
-  package func rightAligned(toWidth width: Int, paddingWith filler: Character = " ") -> String {
-    String(repeating: filler, count: Swift.max(0, width - count)) + self
   }
 }

@@ -116,15 +116,15 @@ struct MountTable {
     let blockUnit = options.hasOption("m") ? "1M-blocks" : "1K-blocks"
     let unit = options.hasOption("h") ? "Size" : blockUnit
     var text =
-      "Filesystem          \(formatType("Type")) \(unit.rightAligned(toWidth: 9))      Used Available Use% Mounted on\n"
+      "Filesystem          \(formatType("Type")) \(unit.leftPadded(to: 9))      Used Available Use% Mounted on\n"
     let listed = requested.isEmpty ? rows.filter { $0.size > 0 || options.hasOption("a") } : requested
     for row in Self.filter(listed, byTypesIn: options) {
       let used = row.type == "tmpfs" ? 0 : row.size * usedPercent / 100
       let cells =
         formatType(row.type)
-        + [row.size, used, row.size - used].map { formatSize($0).rightAligned(toWidth: 10) }.joined()
+        + [row.size, used, row.size - used].map { formatSize($0).leftPadded(to: 10) }.joined()
       text +=
-        "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).rightAligned(toWidth: 4))% \(row.path)\n"
+        "\(row.source.padded(to: 20))\(cells)\(String(used * 100 / max(1, row.size)).leftPadded(to: 4))% \(row.path)\n"
     }
     return text
   }

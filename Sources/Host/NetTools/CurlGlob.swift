@@ -31,8 +31,7 @@ struct CurlGlob {
       case .text(let text): return text
       case .alternatives(let allowedValues): return allowedValues[index]
       case .numbers(let from, _, let step, let width):
-        let digits = String(from + index * step)
-        return String(repeating: "0", count: max(0, width - digits.count)) + digits
+        return String(from + index * step).leftPadded(to: width, with: "0")
       case .letters(let from, _, let step):
         return String(UnicodeScalar(from + UInt8(truncatingIfNeeded: index * step)))
       }

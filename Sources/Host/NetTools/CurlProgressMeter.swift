@@ -50,7 +50,7 @@ enum CurlProgressMeter {
     let whole = value / 1_024
     let rest = value % 1_024
     let letter = ["k", "M", "G", "T", "P", "E"][min(unit, 5)]
-    let fraction = whole <= 99 ? String(rest * 100 / 1_024).leftPaddedWithZeros(to: 2) : "\(rest * 10 / 1_024)"
+    let fraction = whole <= 99 ? String(rest * 100 / 1_024).leftPadded(to: 2, with: "0") : "\(rest * 10 / 1_024)"
     return ("\(whole).\(fraction)" + letter).leftPadded(to: 6)
   }
 
@@ -58,8 +58,8 @@ enum CurlProgressMeter {
   private static func formatDuration(_ seconds: Int64) -> String {
     if seconds <= 0 { return "       " }
     let hours = seconds / 3_600
-    let minutes = String(seconds % 3_600 / 60).leftPaddedWithZeros(to: 2)
+    let minutes = String(seconds % 3_600 / 60).leftPadded(to: 2, with: "0")
     if hours > 9 { return "\(hours)h \(minutes)m" }
-    return (hours == 0 ? "  " : "\(hours):") + "\(minutes):" + String(seconds % 60).leftPaddedWithZeros(to: 2)
+    return (hours == 0 ? "  " : "\(hours):") + "\(minutes):" + String(seconds % 60).leftPadded(to: 2, with: "0")
   }
 }

@@ -94,7 +94,7 @@ struct CurlTransferMetrics {
   private func writeOutValue(ofVariable name: String, exitCode: Int32, errorMessage: String) -> String? {
     func formatElapsedTime(until moment: Instant?) -> String { (moment.map { $0 - start } ?? .zero).secondsText }
     return switch name {
-    case "http_code", "response_code": String(status).leftPaddedWithZeros(to: 3)
+    case "http_code", "response_code": String(status).leftPadded(to: 3, with: "0")
     case "http_connect": "000"
     case "http_version": version
     case "content_type": type
@@ -154,12 +154,5 @@ struct CurlTransferMetrics {
       return "\"\(name)\":" + (name.hasSuffix("_code") ? "\(status)" : value)
     }
     return fields.joined(separator: ",") + ",\"curl_version\":\"libcurl/\(curlVersion)\""
-  }
-}
-
-extension String {
-  /// The text with zeros on its left up to `width` characters.
-  func leftPaddedWithZeros(to width: Int) -> String {
-    String(repeating: "0", count: Swift.max(0, width - count)) + self
   }
 }

@@ -69,8 +69,3 @@ func integerSquareRoot(_ number: Int64) -> Int64 {
   }
   return root
 }
-
-extension StringProtocol {
-  /// Pads the text with spaces on the left, up to `width` characters.
-  func leftPadded(to width: Int) -> String { String(repeating: " ", count: Swift.max(0, width - count)) + self }
-}

@@ -148,6 +148,13 @@ public enum Files {
     return path == "." ? String(cString: current) : String(cString: current) + "/" + path
   }
 
+  /// Returns a path with its symbolic links resolved, or unchanged if it does not exist.
+  package static func resolvingSymlinks(_ path: String) -> String {
+    guard let found = realpath(path, nil) else { return path }
+    defer { free(found) }
+    return String(cString: found)
+  }
+
   /// Returns the parent directory of a path.
   public static func parentFolder(of path: String) -> String {
     guard let slash = path.lastIndex(of: "/") else { return "." }

@@ -52,7 +52,7 @@ extension LabFilesCommand {
     private var labFilePath: String {
       guard destination.hasSuffix("/") || Files.isFolder(destination) else { return destination }
       let named = source.lowercased().hasSuffix(".json") ? Files.parentFolder(of: source) : source
-      let name = Self.baseName(of: CommandLineIO.resolvingSymlinks(named)) + ".lab.md"
+      let name = Self.baseName(of: Files.resolvingSymlinks(named)) + ".lab.md"
       return destination == "." ? name : destination + (destination.hasSuffix("/") ? "" : "/") + name
     }
 

@@ -238,7 +238,7 @@ enum LabFileLoader {
   static func readLesson(_ file: String) throws -> Lesson {
     Lesson(
       try readDocument(file),
-      at: BuiltInLabs.builtInFileName(forMissingPath: file) ?? CommandLineIO.resolvingSymlinks(file))
+      at: BuiltInLabs.builtInFileName(forMissingPath: file) ?? Files.resolvingSymlinks(file))
   }
 
   /// Returns the random seed that was used when the lab file's expected outputs were recorded.

@@ -20,7 +20,7 @@ extension LabFolder {
   /// Returns the lab whose folder is the current working directory. Child processes of a lab's server use this method.
   /// They cannot rely on `SWARMLAB_HOME`, because a relative value would resolve to the wrong folder.
   static func fromCurrentDirectory() throws -> LabFolder {
-    let path = CommandLineIO.resolvingSymlinks(".")
+    let path = Files.resolvingSymlinks(".")
     let folders = LabFolderLocator(state: Files.parentFolder(of: path), runtime: try LabFolderLocator.current().runtime)
     return folders.labFolder(named: String(path.split(separator: "/").last ?? ""))
   }

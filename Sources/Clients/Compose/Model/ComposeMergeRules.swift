@@ -190,18 +190,3 @@ enum ComposeListDeduplicator {
     json["target"].string ?? "\(folder)/\(json["source"].string ?? scalarText(json))"
   }
 }
-
-extension JSON {
-  /// The name of the Go type that Go's YAML parser would give this value, for use in error messages.
-  var goTypeName: String {
-    switch self {
-    case .null: "<nil>"
-    case .bool: "bool"
-    case .int: "int"
-    case .double: "float64"
-    case .string: "string"
-    case .array: "[]interface {}"
-    case .object: "map[string]interface {}"
-    }
-  }
-}

@@ -64,8 +64,7 @@ struct ImageTreeFormatter {
 
   private static func format(_ row: Row, nameWidth: Int) -> String {
     func rightAligned(bytes: Int64, width: Int) -> String {
-      let size = formatDecimalSize(Double(bytes), digits: 3)
-      return String(repeating: " ", count: max(0, width - size.count)) + size
+      return formatDecimalSize(Double(bytes), digits: 3).leftPadded(to: width)
     }
     let columns: [String] = [
       row.names.map { $0.padded(to: nameWidth) }.joined(separator: "\n"), truncatedID(row.id),

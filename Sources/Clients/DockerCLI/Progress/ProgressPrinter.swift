@@ -103,9 +103,8 @@ package struct ProgressPrinter {
     func formatAmount(_ value: Int64) -> String {
       detail.units.isEmpty ? formatDecimalSize(Double(value)) : String(value)
     }
-    func rightAligned(_ text: String) -> String { String(repeating: " ", count: max(0, 8 - text.count)) + text }
     if detail.total <= 0 {
-      return rightAligned(formatAmount(detail.current)) + (detail.units.isEmpty ? "" : " " + detail.units)
+      return formatAmount(detail.current).leftPadded(to: 8) + (detail.units.isEmpty ? "" : " " + detail.units)
     }
     var text = ""
     if width > 110 {
@@ -114,7 +113,7 @@ package struct ProgressPrinter {
     }
     if !detail.hidesCounts {
       if detail.units.isEmpty {
-        text += rightAligned(formatAmount(detail.current))
+        text += formatAmount(detail.current).leftPadded(to: 8)
         if detail.current <= detail.total { text += "/" + formatAmount(detail.total) }
       } else {
         text += "\(detail.current)/\(detail.total) \(detail.units)"

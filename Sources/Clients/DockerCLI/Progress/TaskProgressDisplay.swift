@@ -229,18 +229,15 @@ private struct ReplicatedJobProgressDisplay: TaskProgressDisplay {
   }
 
   private func showOverallProgress(active: Int, complete: Int, printer: inout ProgressPrinter) {
-    func rightAligned(_ number: Int, width: Int) -> String {
-      String(repeating: " ", count: max(0, width - String(number).count)) + String(number)
-    }
     printer.showStatus(
-      id: "job progress", status: "\(rightAligned(complete, width: String(total).count)) out of \(total) complete",
+      id: "job progress", status: "\(String(complete).leftPadded(to: String(total).count)) out of \(total) complete",
       current: complete,
       total: total, hidesCounts: true)
     let digits = String(concurrent).count
     let expected = min(total - complete, concurrent)
     printer.showStatus(
       id: "active tasks",
-      status: "\(rightAligned(active, width: digits)) out of \(rightAligned(expected, width: digits)) tasks")
+      status: "\(String(active).leftPadded(to: digits)) out of \(String(expected).leftPadded(to: digits)) tasks")
   }
 }
 

@@ -169,12 +169,19 @@ struct StackFileDecoder {
   }
 
   private func goTypeName(_ value: JSON) -> String {
-    switch value {
+    value.string.map(dates.contains) == true ? "time.Time" : value.goTypeName
+  }
+}
+
+extension JSON {
+  /// The type that Go gives this value when it decodes YAML.
+  package var goTypeName: String {
+    switch self {
     case .null: "<nil>"
     case .bool: "bool"
     case .int: "int"
     case .double: "float64"
-    case .string(let text): dates.contains(text) ? "time.Time" : "string"
+    case .string: "string"
     case .array: "[]interface {}"
     case .object: "map[string]interface {}"
     }

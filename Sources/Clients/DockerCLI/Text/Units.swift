@@ -57,17 +57,9 @@ package func formatSignificantDigits(_ value: Double, digits: Int) -> String {
     let mantissa = formatFixedPoint(
       exponent < 0 ? value.magnitude * scale : value.magnitude / scale, decimals: digits - 1)
     let power = abs(exponent)
-    return "\(sign)\(trimmingTrailingZeros(mantissa))e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
+    return "\(sign)\(mantissa.withoutTrailingZeros)e\(exponent < 0 ? "-" : "+")\(power < 10 ? "0" : "")\(power)"
   }
-  return sign + trimmingTrailingZeros(text)
-}
-
-private func trimmingTrailingZeros(_ text: String) -> String {
-  guard text.contains(".") else { return text }
-  var result = text
-  while result.hasSuffix("0") { result.removeLast() }
-  if result.hasSuffix(".") { result.removeLast() }
-  return result
+  return sign + text.withoutTrailingZeros
 }
 
 /// Parses a size in binary units, such as `64M`, `1.5gib` or `10 kb`. Throws Docker's error messages.

@@ -68,7 +68,7 @@ package final class CLISession {
     firstLogged = begin
     let seconds = String((now - begin).seconds)
     printError(
-      "\u{1B}[33mWARN\u{1B}[0m[\(String(repeating: "0", count: max(0, 4 - seconds.count)) + seconds)] \(text) ")
+      "\u{1B}[33mWARN\u{1B}[0m[\(seconds.leftPadded(to: 4, with: "0"))] \(text) ")
   }
 
   /// Returns the client for the session's engine. The first call pings the engine.

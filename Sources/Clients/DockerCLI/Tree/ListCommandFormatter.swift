@@ -94,7 +94,7 @@ package struct ListCommandFormatter {
 }
 
 /// Returns the text without leading and trailing spaces. Tabs are kept.
-private func trimmingSpaces(_ text: String) -> String {
+package func trimmingSpaces(_ text: String) -> String {
   var rest = text[...]
   while rest.first == " " { rest.removeFirst() }
   while rest.last == " " { rest.removeLast() }

@@ -125,12 +125,3 @@ enum MountFlagParser {
     }
   }
 }
-
-/// Returns the path with `.`, `..` and repeated slashes resolved.
-package func cleanPath(_ path: String) -> String {
-  var parts: [Substring] = []
-  for part in path.split(separator: "/") where part != "." {
-    if part == ".." { _ = parts.popLast() } else { parts.append(part) }
-  }
-  return (path.hasPrefix("/") ? "/" : "") + parts.joined(separator: "/")
-}

@@ -29,7 +29,7 @@ enum MachineListCommand {
     var format = call.flags.stringValue("format")
     if format.isEmpty { format = standard }
     let isTable = format.hasPrefix("table")
-    format = (isTable ? String(format.dropFirst(5)) : format).trimmingBlanks
+    format = trimmingSpaces(isTable ? String(format.dropFirst(5)) : format)
     format = format.replacing("\\t", with: "\t").replacing("\\n", with: "\n")
     var output = ""
     defer { call.session.write(isTable ? TabWriter(minimum: 5, padding: 3).alignTabSeparatedColumns(output) : output) }
@@ -51,14 +51,4 @@ enum MachineListCommand {
 private struct NoCustomTemplateFunctions: TemplateFunctionProvider {
   let names: [String] = []
   func result(of call: TemplateFunctionCall) throws(TemplateFunctionError) -> GoValue { .none }
-}
-
-extension String {
-  /// The string without leading and trailing spaces. Tabs are kept.
-  fileprivate var trimmingBlanks: String {
-    var rest = self[...]
-    while rest.first == " " { rest.removeFirst() }
-    while rest.last == " " { rest.removeLast() }
-    return String(rest)
-  }
 }

@@ -61,7 +61,7 @@ struct GoStyleFlagParser {
   ) throws(UsageError) -> String {
     if flag.kind == .bool {
       guard let written else { return "true" }
-      if let value = parseGoBool(written) { return String(value) }
+      if let value = try? parseGoBool(written) { return String(value) }
       throw UsageError(reason: "invalid boolean value \(written.goQuoted) for -\(name): parse error")
     }
     guard let value = written ?? rest.popFirst() else { throw UsageError(reason: "flag needs an argument: -\(name)") }

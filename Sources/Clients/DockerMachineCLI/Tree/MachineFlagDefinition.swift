@@ -83,7 +83,7 @@ struct ParsedMachineFlags: Sendable {
       standards[flag.name] = flag.defaultValue
       guard let text = flag.variable.flatMap(environment), !text.isEmpty else { continue }
       switch flag.kind {
-      case .bool: if let value = parseGoBool(text) { given[flag.name] = [String(value)] }
+      case .bool: if let value = try? parseGoBool(text) { given[flag.name] = [String(value)] }
       case .int: if Int(text) != nil { given[flag.name] = [text] }
       case .text: given[flag.name] = [text]
       case .list: given[flag.name] = text.split(separator: ",").map { $0.trimmed() }
@@ -102,13 +102,4 @@ struct ParsedMachineFlags: Sendable {
   func stringValue(_ name: String) -> String { given[name]?.last ?? standards[name] ?? "" }
   func allValues(_ name: String) -> [String] { given[name] ?? [] }
   func intValue(_ name: String) -> Int { Int(stringValue(name)) ?? 0 }
-}
-
-/// Parses a boolean as Go's `strconv.ParseBool` does.
-func parseGoBool(_ text: String) -> Bool? {
-  switch text {
-  case "1", "t", "T", "true", "TRUE", "True": true
-  case "0", "f", "F", "false", "FALSE", "False": false
-  default: nil
-  }
 }

@@ -36,7 +36,7 @@ extension FilterArguments {
     !self["label!"].contains { FilterArguments.matchesLabelCondition($0, labels: labels) }
   }
 
-  private static func matchesLabelCondition(_ text: String, labels: SortedMap<String, String>) -> Bool {
+  static func matchesLabelCondition(_ text: String, labels: SortedMap<String, String>) -> Bool {
     let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     guard let value = labels[String(parts[0])] else { return false }
     return parts.count == 1 || value == parts[1]

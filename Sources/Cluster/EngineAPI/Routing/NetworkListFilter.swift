@@ -50,18 +50,11 @@ public struct NetworkListFilter: Sendable, Equatable {
       && anyValueMatches(inFilter: "name") { network.name.includes($0) }
       && anyValueMatches(inFilter: "id") { network.id.includes($0) }
       && anyValueMatches(inFilter: "type") { ($0 == "builtin") == isBuiltin }
-      && filters["label"].allSatisfy { NetworkListFilter.matchesLabelCondition($0, labels: network.labels ?? Labels()) }
+      && filters["label"].allSatisfy { FilterArguments.matchesLabelCondition($0, labels: network.labels ?? Labels()) }
   }
 
   private func anyValueMatches(inFilter name: String, where test: (String) -> Bool) -> Bool {
     let values = filters[name]
     return values.isEmpty || values.contains(where: test)
-  }
-
-  /// Returns whether `labels` match a label filter: `key` requires the label to exist, `key=value` requires that value.
-  private static func matchesLabelCondition(_ text: String, labels: Labels) -> Bool {
-    let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
-    guard let value = labels[String(parts[0])] else { return false }
-    return parts.count == 1 || value == parts[1]
   }
 }

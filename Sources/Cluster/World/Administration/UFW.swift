@@ -143,7 +143,7 @@ enum UFW {
     let lines = ([["To", "Action", "From"], ["--", "------", "----"]] + rows).enumerated().map { index, row in
       let number =
         if style != "numbered" { "" } else if index < 2 { "     " } else {
-          "[\(String(index - 1).rightAligned(toWidth: 2))] "
+          "[\(String(index - 1).leftPadded(to: 2))] "
         }
       return number + row[0].padded(to: 26) + " " + row[1].padded(to: 12) + row[2] + "\n"
     }

@@ -243,9 +243,4 @@ public enum FaultParser {
     for word in arguments { hosts += try targets.resolveHosts(word) }
     return hosts.sorted().reduce(into: []) { if $0.last != $1 { $0.append($1) } }
   }
-
-  /// Returns whether a name matches a glob pattern in which `*` stands for any text.
-  public static func matchesGlob(pattern: String, name: String) -> Bool {
-    PathPattern(pattern).matches(name)
-  }
 }

@@ -96,7 +96,7 @@ struct FaultTargetResolver {
       return try evaluateSelectorFunction(String(selector[..<open]), argumentText: inner)
     }
     if selector.utf8.contains(UInt8(ascii: "*")) {
-      return all.filter { FaultParser.matchesGlob(pattern: selector, name: cluster.hostname(of: $0)) }
+      return all.filter { PathPattern(selector).matches(cluster.hostname(of: $0)) }
     }
     if let host = cluster.host(named: selector) { return [host] }
     if (try? runningTasks(named: selector))?.isEmpty == false {

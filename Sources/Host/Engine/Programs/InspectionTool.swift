@@ -77,7 +77,7 @@ enum InspectionTool: String, CaseIterable {
       let cells = sizes.map {
         options.hasOption("h") ? MountTable.humanReadableSize(kibibytes: Int64($0 >> 10)) : String($0 >> shift)
       }
-      return title.padded(to: 7) + cells.map { " " + $0.rightAligned(toWidth: 11) }.joined() + "\n"
+      return title.padded(to: 7) + cells.map { " " + $0.leftPadded(to: 11) }.joined() + "\n"
     }
     let used = totalBytes / 5
     let cache = totalBytes / 10

@@ -85,8 +85,8 @@ struct ProcessListing {
 
   private func cell(of row: ProcessListRow, in column: Column) -> String {
     switch column {
-    case .pid: String(row.containerPID).rightAligned(toWidth: column.width)
-    case .uid: String(row.user).rightAligned(toWidth: column.width)
+    case .pid: String(row.containerPID).leftPadded(to: column.width)
+    case .uid: String(row.user).leftPadded(to: column.width)
     case .user: String(UserIdentity.userName(of: row.user, in: files).prefix(column.width))
     case .time: " 0:00"
     case .comm: row.programName

@@ -183,7 +183,7 @@ enum FileApplets {
     for number in 1...9_999 {
       let digits = String(number)
       let path = invocation.absolutePath(
-        of: stem + String(repeating: "0", count: max(0, width - digits.count)) + digits + (options["suffix"] ?? ""))
+        of: stem + digits.leftPadded(to: width, with: "0") + (options["suffix"] ?? ""))
       if invocation.files.exists(path) { continue }
       if options.hasOption("u") { return InfoPrintingApplets.printTextAndExit(path, invocation: &invocation) }
       do throws(FileError) {

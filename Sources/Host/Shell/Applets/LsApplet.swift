@@ -127,7 +127,7 @@ enum LsApplet {
         shown += entry.isLink ? "@" : "*"
       }
       if invocation.options.hasOption("s") {
-        invocation.sink.out += (rightAlignedNumber(diskUsageInKilobytes(of: entry), width: 6) + " ").utf8
+        invocation.sink.out += (String(diskUsageInKilobytes(of: entry)).leftPadded(to: 6) + " ").utf8
       }
       guard options.isLong else {
         invocation.sink.print(shown)
@@ -135,7 +135,7 @@ enum LsApplet {
       }
       var target = ""
       if case .link(let path) = entry.content { target = " -> " + path }
-      let size = String(repeating: " ", count: max(0, width - sizes[index].count)) + sizes[index]
+      let size = sizes[index].leftPadded(to: width)
       let links = entry.isDirectory ? 2 : 1
       var accounts: [(UInt32, AccountFile)] = []
       if !invocation.options.hasOption("g") { accounts.append((entry.user, .readPasswdFile(in: invocation.files))) }
@@ -147,7 +147,7 @@ enum LsApplet {
         (options.showsNumbers ? String(number) : file.displayName(forID: number)).padded(to: 8)
       }.joined(separator: " ")
       invocation.sink.print(
-        "\(formatPermissions(entry))   \(rightAlignedNumber(links, width: 2)) \(owners) \(size) \(formatModificationTime(entry, invocation: invocation)) \(shown)\(target)"
+        "\(formatPermissions(entry))   \(String(links).leftPadded(to: 2)) \(owners) \(size) \(formatModificationTime(entry, invocation: invocation)) \(shown)\(target)"
       )
     }
   }

@@ -79,7 +79,7 @@ struct NlApplet: LineFilter {
 
   mutating func processLine(_ line: ArraySlice<UInt8>, hasNewline: Bool, into output: inout AppletOutput) {
     if line.isEmpty && !countsAll { return output.print(String(repeating: " ", count: width + separator.count)) }
-    var label = format == "ln" ? String(number).padded(to: width) : rightAlignedNumber(number, width: width)
+    var label = format == "ln" ? String(number).padded(to: width) : String(number).leftPadded(to: width)
     if format == "rz" { label = label.replacing(" ", with: "0") }
     output.print(Array((label + separator).utf8) + line)
     number &+= increment
@@ -138,15 +138,9 @@ struct CatFilter: LineFilter {
     followsEmptyLine = isEmpty
     if isNumbered, numbersEmptyLines || !isEmpty {
       number += 1
-      output.out += (rightAlignedNumber(number, width: 6) + "\t").utf8
+      output.out += (String(number).leftPadded(to: 6) + "\t").utf8
     }
     output.out += line
     if hasNewline { output.out.append(newlineByte) }
   }
-}
-
-/// Right-aligns a number in a column of the given width.
-func rightAlignedNumber(_ number: Int, width: Int) -> String {
-  let text = String(number)
-  return String(repeating: " ", count: max(0, width - text.count)) + text
 }

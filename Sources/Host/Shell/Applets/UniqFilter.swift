@@ -49,7 +49,7 @@ struct UniqFilter: LineFilter {
 
   private func printCurrentLine(into output: inout AppletOutput) {
     guard let current, !(onlyRepeated && count < 2), !(onlyUnique && count > 1) else { return }
-    if counts { output.out += Array((rightAlignedNumber(count, width: 7) + " ").utf8) }
+    if counts { output.out += Array((String(count).leftPadded(to: 7) + " ").utf8) }
     output.print(current)
   }
 

@@ -73,7 +73,7 @@ struct WordCountFilter: StreamFilter {
           case "L": counts.longest
           default: counts.bytes
           }
-        return isBare ? String(number) : rightAlignedNumber(number, width: widest)
+        return isBare ? String(number) : String(number).leftPadded(to: widest)
       }
       output.print(numbers.joined(separator: " ") + (name == "-" ? "" : " " + name))
     }

@@ -312,12 +312,7 @@ public struct FileTree: Sendable, Equatable {
 
   /// Removes repeated slashes, `.` and `..` from a path, without resolving symbolic links.
   public static func normalizedPath(_ path: String) -> String {
-    if isNormalizedPath(path) { return path }
-    var parts: [Substring] = []
-    for part in path.split(separator: "/") {
-      if part == ".." { _ = parts.popLast() } else if part != "." { parts.append(part) }
-    }
-    return "/" + parts.joined(separator: "/")
+    isNormalizedPath(path) ? path : cleanPath("/" + path)
   }
 
   /// Returns true if the path is certainly normalized; false means that it may not be. This quick check lets callers

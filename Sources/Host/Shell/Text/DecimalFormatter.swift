@@ -96,18 +96,11 @@ enum DecimalFormatter {
 
   /// Formats a number as `%g` does: fixed or scientific notation, without trailing zeros.
   static func formatGeneral(_ value: Double, precision: Int) -> String {
-    func trimTrailingZeros(_ text: String) -> String {
-      guard text.contains(".") else { return text }
-      var rest = text
-      while rest.hasSuffix("0") { rest.removeLast() }
-      if rest.hasSuffix(".") { rest.removeLast() }
-      return rest
-    }
     let exponent = significantDigits(of: value, count: precision).exponent
     if exponent < -4 || exponent >= precision {
       let parts = formatScientific(value, precision: precision - 1).split(separator: "e").map(String.init)
-      return trimTrailingZeros(parts[0]) + "e" + parts[1]
+      return parts[0].withoutTrailingZeros + "e" + parts[1]
     }
-    return trimTrailingZeros(formatFixed(value, precision: max(0, precision - 1 - exponent)))
+    return formatFixed(value, precision: max(0, precision - 1 - exponent)).withoutTrailingZeros
   }
 }

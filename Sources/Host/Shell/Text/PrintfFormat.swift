@@ -146,7 +146,7 @@ extension PrintfFormat.Conversion {
       digits = String(UInt64(bitPattern: value), radix: 16, uppercase: letter == "X")
       if isAlternate && value != 0 { sign = letter == "X" ? "0X" : "0x" }
     }
-    if let precision { digits = String(repeating: "0", count: max(0, precision - digits.count)) + digits }
+    if let precision { digits = digits.leftPadded(to: precision, with: "0") }
     return padSignedNumber(sign: sign, digits: digits, allowsZeroPadding: precision == nil)
   }
 

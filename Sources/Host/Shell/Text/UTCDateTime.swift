@@ -60,8 +60,7 @@ struct UTCDateTime: Sendable {
 
   private func formatDirective(_ letter: Character) -> String {
     func zeroPadded(_ number: Int, width: Int) -> String {
-      let digits = String(number)
-      return String(repeating: "0", count: max(0, width - digits.count)) + digits
+      return String(number).leftPadded(to: width, with: "0")
     }
     switch letter {
     case "Y": return String(year)
@@ -69,7 +68,7 @@ struct UTCDateTime: Sendable {
     case "C": return zeroPadded(year / 100, width: 2)
     case "m": return zeroPadded(month, width: 2)
     case "d": return zeroPadded(day, width: 2)
-    case "e": return rightAlignedNumber(day, width: 2)
+    case "e": return String(day).leftPadded(to: 2)
     case "j": return zeroPadded(dayOfYear, width: 3)
     case "H": return zeroPadded(hour, width: 2)
     case "I": return zeroPadded((hour + 11) % 12 + 1, width: 2)

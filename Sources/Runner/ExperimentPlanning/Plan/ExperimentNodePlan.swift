@@ -93,7 +93,7 @@ package struct ExperimentNodePlan: Sendable {
       let meant = nodes.indices.filter { index in
         label.nodes.split(separator: ",").contains { pattern in
           [nodes[index].name, firstNames[index]].contains {
-            FaultParser.matchesGlob(pattern: String(pattern), name: $0)
+            PathPattern(String(pattern)).matches($0)
           }
         }
       }

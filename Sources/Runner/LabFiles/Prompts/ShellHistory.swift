@@ -1,3 +1,4 @@
+import SimBase
 import Engine
 
 /// The commands that were entered at an interactive prompt, for `history` and for references such as `!!`.
@@ -35,7 +36,7 @@ package struct ShellHistory {
 
   /// Returns the last commands with their numbers, as `history` prints them.
   func listing(last count: Int) -> String {
-    let lines = zip(firstNumber..., commands).map { "\(String($0).rightAligned(toWidth: 5))  \($1)\n" }
+    let lines = zip(firstNumber..., commands).map { "\(String($0).leftPadded(to: 5))  \($1)\n" }
     return lines.suffix(count).joined()
   }
 

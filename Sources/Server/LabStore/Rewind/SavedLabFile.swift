@@ -113,7 +113,7 @@ package enum SavedLabFile {
   ///
   /// The temporary file is hidden and has a fixed name, so the next save reuses one left by a killed process.
   package static func write(_ bytes: [UInt8], to path: String) throws(LabError) {
-    let target = resolvingLinks(path)
+    let target = Files.resolvingSymlinks(path)
     let folder = Files.parentFolder(of: target)
     let draft = "\(folder)/.\(target.split(separator: "/").last ?? "").saving"
     var lock: FileLock
@@ -135,12 +135,6 @@ package enum SavedLabFile {
     }
     // Not every file system can sync a folder.
     try? Files.flushToDisk(folder)
-  }
-
-  private static func resolvingLinks(_ path: String) -> String {
-    guard let resolved = realpath(path, nil) else { return path }
-    defer { free(resolved) }
-    return String(cString: resolved)
   }
 
   // MARK: The checksum

@@ -28,8 +28,8 @@ public struct PlacementConstraint: Sendable, Equatable {
   /// Parses a constraint expression.
   public init(_ text: String) throws(ConstraintSyntaxError) {
     guard let (left, op, right) = PlacementConstraint.splitAtOperator(text) else { throw .noOperator }
-    key = trimmingWhitespace(left)
-    value = trimmingWhitespace(right)
+    key = left.trimmed()
+    value = right.trimmed()
     self.op = op
     if !PlacementConstraint.isValidKey(key) { throw .badKey(key) }
     if !PlacementConstraint.isValidValue(value) { throw .badValue(value) }
@@ -150,13 +150,6 @@ private func isDigit(_ byte: UInt8) -> Bool { byte >= UInt8(ascii: "0") && byte 
 /// Lowercases ASCII letters only, because constraints cannot contain other letters.
 private func asciiLowercased(_ text: String) -> String {
   String(decoding: text.utf8.map { $0 >= 0x41 && $0 <= 0x5A ? $0 | 0x20 : $0 }, as: UTF8.self)
-}
-
-private func trimmingWhitespace(_ text: Substring) -> String {
-  var scalars = text.unicodeScalars
-  while let first = scalars.first, first.properties.isWhitespace { scalars.removeFirst() }
-  while let last = scalars.last, last.properties.isWhitespace { scalars.removeLast() }
-  return String(scalars)
 }
 
 extension PlacementConstraint {

@@ -94,7 +94,7 @@ private func tasksViolatingPlacement(on node: Node, in store: Store) -> [TaskID]
     if !task.assignedGenericResources.allSatisfy({ isResourceStillAvailable($0, in: free.generic) }) {
       return misplaced + [task.id]
     }
-    subtractAssignedResources(task.assignedGenericResources, from: &free.generic)
+    free.generic.subtractResources(task.assignedGenericResources)
   }
   return misplaced
 }
@@ -112,24 +112,4 @@ private func isResourceStillAvailable(_ assignedResource: GenericResource, in re
     }
   }
   return false
-}
-
-/// Subtracts a task's generic resources from the node's resources. A resource whose count reaches zero is removed.
-///
-/// Source: moby/swarmkit `api/genericresource/helpers.go` (`ConsumeNodeResources`).
-private func subtractAssignedResources(_ assignedResources: [GenericResource], from resources: inout [GenericResource])
-{
-  resources = resources.compactMap { resource in
-    var left = resource
-    for taken in assignedResources where taken.kind == resource.kind {
-      switch (left, taken) {
-      case (.discrete(let kind, let value), .discrete(_, let wanted)):
-        if value - wanted <= 0 { return nil }
-        left = .discrete(kind: kind, value: value - wanted)
-      case (.named, .named): if left == taken { return nil }
-      case (.discrete, .named), (.named, .discrete): break
-      }
-    }
-    return left
-  }
 }

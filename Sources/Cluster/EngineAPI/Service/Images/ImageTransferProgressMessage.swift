@@ -95,7 +95,7 @@ struct ImageTransferProgressMessage {
   private static func formatProgressBar(_ current: UInt64, of total: UInt64) -> String {
     let filled = total == 0 ? 0 : Int(min(50, current * 100 / total / 2))
     let count = formatByteSize(current)
-    let counts = String(repeating: " ", count: max(0, 8 - count.count)) + count + "/" + formatByteSize(total)
+    let counts = count.leftPadded(to: 8) + "/" + formatByteSize(total)
     return "[\(String(repeating: "=", count: filled))>\(String(repeating: " ", count: 50 - filled))] \(counts)"
   }
 

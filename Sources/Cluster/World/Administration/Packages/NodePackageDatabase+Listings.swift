@@ -18,7 +18,7 @@ extension NodePackageDatabase {
       if operands[0] == "policy" {
         text += policy(of: package)
       } else {
-        text += package.availableVersions.map { "\(package.rawValue.rightAligned(toWidth: 10)) | \($0) | \(source)\n" }
+        text += package.availableVersions.map { "\(package.rawValue.leftPadded(to: 10)) | \($0) | \(source)\n" }
           .joined()
       }
     }
