@@ -171,9 +171,6 @@ extension ExperimentReport {
   }
 }
 
-extension String {
-}
-
 extension ExperimentFinding {
   /// Whether the harm to users says more than the evidence does.
   fileprivate var hasHarmToTell: Bool { harm.losesData || harm.outage > .zero && (breach == nil || harm.isEndless) }
