@@ -9,14 +9,14 @@ extension MarkdownReader {
 
   /// Reads the text of one paragraph, heading or cell.
   package func spans(of text: String, line: Int = 1) -> [MarkdownNode] {
-    SpanBuilder(elements(of: text, line: line)).nodes
+    EmphasisNester(elements(of: text, line: line)).nodes
   }
 }
 
 /// Nests a paragraph's elements by the marks and tags that style them. A mark without a partner stays text.
 ///
 /// **Differs from CommonMark:** punctuation beside a mark does not matter, because Korean writes `**예상:**은`.
-private struct SpanBuilder {
+private struct EmphasisNester {
   private(set) var nodes: [MarkdownNode] = []
   /// The indices of the nodes that are unclosed marks or tags.
   private var openers: [Int] = []
@@ -37,7 +37,7 @@ private struct SpanBuilder {
       case .code(let code): element.kind = .code(code.replacing("\n", with: " "))
       case .link(let target):
         let address = MarkdownNode(kind: .text(target), line: element.line)
-        element.children = element.children.isEmpty ? [address] : SpanBuilder(element.children).nodes
+        element.children = element.children.isEmpty ? [address] : EmphasisNester(element.children).nodes
       default: break
       }
       nodes.append(element)

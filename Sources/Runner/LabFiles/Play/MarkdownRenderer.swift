@@ -68,21 +68,21 @@ struct MarkdownRenderer {
 
   private func styledCharacters(of spans: [MarkdownNode], style: PresenterTerminal.Style = .plain) -> [StyledCharacter]
   {
-    spans.flatMap { span -> [StyledCharacter] in
-      switch span.kind {
+    spans.flatMap { node -> [StyledCharacter] in
+      switch node.kind {
       case .text(let text): text.map { ($0, style) }
       case .code(let code): code.map { ($0, .code) }
       case .picture(let description, let target):
         "(picture: \(description.isEmpty ? target : description))".map { ($0, style) }
       // A fold that holds commands ends in a later passage.
       case .tag("details"), .element(.lineBreak): [(" ", style)]
-      case .tag: span.source.map { ($0, style) }
-      case .element(.strong): styledCharacters(of: span.children, style: .strong)
-      case .element(.emphasis): styledCharacters(of: span.children, style: .stressed)
-      case .element(.code): styledCharacters(of: span.children, style: .code)
+      case .tag: node.source.map { ($0, style) }
+      case .element(.strong): styledCharacters(of: node.children, style: .strong)
+      case .element(.emphasis): styledCharacters(of: node.children, style: .stressed)
+      case .element(.code): styledCharacters(of: node.children, style: .code)
       // Without its marks, text that is struck out would seem to hold on a terminal without styles.
-      case .element(.deletion): [("~", style)] + styledCharacters(of: span.children, style: style) + [("~", style)]
-      default: styledCharacters(of: span.children, style: style)
+      case .element(.deletion): [("~", style)] + styledCharacters(of: node.children, style: style) + [("~", style)]
+      default: styledCharacters(of: node.children, style: style)
       }
     }
   }
