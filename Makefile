@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help setup quick build install uninstall dist test test-slow test-integration test-release test-all fmt lint lint-scripts \
-  macos labs released real backend browser screenshots walk kills clients packages chaos fuzz replay golden \
+  macos labs released real backend browser screenshots walk kills clients registry packages chaos fuzz replay golden \
   bench bench-build bench-storage bench-rewind bench-class history proto docs
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
@@ -91,6 +91,9 @@ kills: quick  ## kill a lab's server at random under load and look for what is l
 
 clients: quick  ## drive labs with docker-py, the docker CLI, buildx and fish
 	@sh scripts/clients
+
+registry: quick  ## lock images from a private registry on loopback, and check our declarations of libcurl
+	@sh scripts/registry
 
 packages: dist  ## run a swarm from each package, and from a git URL
 	@sh scripts/packages

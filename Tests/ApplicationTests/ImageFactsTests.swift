@@ -1,3 +1,5 @@
+import EngineTypes
+import Personas
 import SimBase
 import Testing
 
@@ -30,6 +32,42 @@ import Testing
     #expect(try experiment(Self.stack).plan.staleLockMessage == nil)
     let moved = try experiment(Self.stack.replacing("app:1", with: "app:2"))
     #expect(moved.plan.gaps.first?.includes("it lacks example/app:2, and has example/app:1") == true)
+  }
+
+  @Test("a lock need not hold the other stacks of a captured swarm") func ignoresOtherStacksOfCapture() throws {
+    func staleLockMessage(running image: String) throws -> String? {
+      var capture = TestCapture()
+      capture.addService("other", tasks: ["1 a"])
+      capture.addService("app", tasks: ["1 b"], template: ["ContainerSpec": ["Image": .string(image)]])
+      return try capture.experiment("image-lock: lock.json", files: ["lock.json": Self.lock]).plan.staleLockMessage
+    }
+    #expect(try staleLockMessage(running: "example/app:1") == nil)
+    #expect(try staleLockMessage(running: "example/app:2")?.includes("it lacks example/app:2") == true)
+  }
+
+  @Test("a stack's images are found although its secrets and variable files are missing") func findsImages() throws {
+    var input = RecordedExperimentInput()
+    input.files["/stack.yml"] = Array(
+      """
+      services:
+        app: {image: "example/app:${TAG}", env_file: prod.env, secrets: [key]}
+        job: {image: alpine, deploy: {mode: replicated-job}}
+      secrets: {key: {file: key.pem}}
+      """.utf8)
+    let stack = try StackImages(files: ["stack.yml"], variables: ["TAG": "3"], reading: ExperimentInputReader(input))
+    #expect(stack.uses.map(\.reference.familiar) == ["alpine:latest", "example/app:3"])
+  }
+
+  @Test("an entry from a Dockerfile is stale once that declares something else") func findsEditedDockerfile() throws {
+    let lock = try ImageLock(bytes: Array(Self.lock.replacing("registry", with: "dockerfile").utf8))
+    func differences(volumes: String) throws -> [String] {
+      var input = RecordedExperimentInput()
+      input.files["/stack.yml"] = Array("services:\n  app: {image: example/app:1, build: .}".utf8)
+      input.files["/Dockerfile"] = Array("FROM scratch\nHEALTHCHECK CMD check || exit 1\nVOLUME \(volumes)".utf8)
+      return try StackImages(files: ["stack.yml"], reading: ExperimentInputReader(input)).differences(from: lock)
+    }
+    #expect(try differences(volumes: "/var/log /data") == [])
+    #expect(try differences(volumes: "/data") == ["the Dockerfile of example/app:1 has changed"])
   }
 
   @Test("the HEALTHCHECK of the Dockerfile's target stage delays a new task") func dockerfileHealthCheckActs() throws {

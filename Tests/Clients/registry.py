@@ -6,6 +6,7 @@ import http.server
 import json
 import os
 import re
+import select
 import shutil
 import socket
 import ssl
@@ -17,7 +18,7 @@ import time
 import urllib.request
 from pathlib import Path
 
-SWARMLAB = sys.argv[1]
+SWARMLAB = Path(sys.argv[1]).resolve()
 TOOLS = Path(sys.argv[2])
 BINDING = Path(__file__).resolve().parents[2] / "Sources/Clients/RegistryClient/LibCurl.swift"
 LOGIN = base64.b64encode(b"ann:secret").decode()
@@ -49,8 +50,10 @@ def check_declarations():
     subprocess.run(["clang", "-fsyntax-only", "-I", include, "-x", "c", "-"], input=program, text=True, check=True)
 
 
-def swarmlab(*arguments, status=0):
-    result = subprocess.run([SWARMLAB, *arguments], capture_output=True, text=True, timeout=300, check=False)
+def swarmlab(*arguments, status=0, variables=None):
+    environment = {**os.environ, **(variables or {})}
+    command = [SWARMLAB, *arguments]
+    result = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=300, check=False)
     output = result.stdout + result.stderr
     assert result.returncode == status, f"{arguments}: exit {result.returncode}\n{output}"
     return output
@@ -62,7 +65,8 @@ def expect(text, output):
 
 def start_registry(address):
     request = "openssl req -x509 -newkey rsa:2048 -nodes -days 1 -subj /CN=test -keyout key.pem -out cert.pem"
-    subprocess.run([*request.split(), "-addext", "subjectAltName=IP:127.0.0.1"], check=True, capture_output=True)
+    names = "subjectAltName=IP:127.0.0.1,DNS:registry.test"
+    subprocess.run([*request.split(), "-addext", names], check=True, capture_output=True)
     Path("htpasswd").write_text(HTPASSWD)
     settings = {
         "version": "0.1",
@@ -159,9 +163,66 @@ def check_lab(image, locked):
         for name in ["lab", "copy", "saved"]:
             swarmlab("clock", "resume", "--name", name)
             expect("60000000000", swarmlab("exec", "--name", name, "manager1", "sh", "-c", script))
+        check_engine(image)
     finally:
         for name in ["lab", "copy", "saved"]:
             subprocess.run([SWARMLAB, "down", "--name", name], capture_output=True, timeout=300, check=False)
+
+
+def check_engine(image):
+    """The lab's manager is the engine that has the image, and then the swarm that is planned on."""
+    host = re.search(r"DOCKER_HOST=['\"]?([^'\"\s]+)", swarmlab("env", "manager1"))[1]
+    context = Path("docker/contexts/meta") / hashlib.sha256(b"prod").hexdigest()
+    context.mkdir(parents=True)
+    (context / "meta.json").write_text(json.dumps({"Name": "prod", "Endpoints": {"docker": {"Host": host}}}))
+    lock = ["images", "lock", "--context", "prod", "-o", "engine.json"]
+    expect("does not have it", swarmlab(*lock, image, "shop/absent:1", status=1))
+    [entry] = json.loads(Path("engine.json").read_text())["images"]
+    assert entry["from"] == "engine" and entry["healthCheck"]["interval"] == "1m0s", entry
+
+    swarmlab("exec", "manager1", "docker", "service", "create", "--name", "api", "-p", "80:3000", "shop/old:1")
+    swarmlab("exec", "manager1", "docker", "rmi", image)
+    plan = ["plan", "--context", "prod", "--seeds", "1", "--max-outage", "30s"]
+    update = ["service", "update", "--image", image, "api"]
+    swarmlab(*plan, *update)
+    assert "stale" not in swarmlab(*plan, "--image-lock", "images.lock.json", *update, status=1)
+
+
+class Proxy(http.server.BaseHTTPRequestHandler):
+    """Leads every tunnel to the registry, so that its name need not resolve."""
+
+    registry_port = 0
+
+    def do_CONNECT(self):
+        self.send_response(200)
+        self.end_headers()
+        with socket.create_connection(("127.0.0.1", self.registry_port)) as registry:
+            while ready := select.select([self.connection, registry], [], [], 60)[0]:
+                data = ready[0].recv(65536)
+                if not data:
+                    return
+                (self.connection if ready[0] is registry else registry).sendall(data)
+
+    def log_message(self, *_):
+        pass
+
+
+def check_proxy_and_credential_helper(address):
+    Proxy.registry_port = int(address.split(":")[1])
+    Path("docker/config.json").write_text(json.dumps({"credHelpers": {"registry.test": "test"}}))
+    helper = Path("docker-credential-test")
+    helper.write_text("""#!/bin/sh\n[ "$(cat)" = registry.test ] && echo '{"Username":"ann","Secret":"secret"}'\n""")
+    helper.chmod(0o755)
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), Proxy) as proxy:
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        variables = {
+            "HTTPS_PROXY": f"http://127.0.0.1:{proxy.server_port}",
+            "SSL_CERT_FILE": "cert.pem",
+            "PATH": f"{Path.cwd()}:{os.environ['PATH']}",
+        }
+        swarmlab("images", "lock", "-o", "proxied.json", "registry.test/shop/api:2", variables=variables)
+        proxy.shutdown()
+    assert json.loads(Path("proxied.json").read_text())["images"][0]["volumes"] == ["/data"]
 
 
 class FaultyRegistry(http.server.BaseHTTPRequestHandler):
@@ -203,7 +264,9 @@ def main():
     check_declarations()
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
-        os.environ.pop("SWARMLAB_LAB", None)
+        for name in list(os.environ):
+            if name in ["SWARMLAB_LAB", "DOCKER_AUTH_CONFIG"] or name.lower().endswith("_proxy"):
+                del os.environ[name]
         os.environ.update(HOME=folder, SWARMLAB_HOME=f"{folder}/home", XDG_RUNTIME_DIR=folder)
         os.environ.update(DOCKER_CONFIG=f"{folder}/docker", DOCKER_HOST=f"unix://{folder}/none.sock")
         with socket.create_server(("127.0.0.1", 0)) as probe:
@@ -212,6 +275,7 @@ def main():
         try:
             push_images(address)
             check_private_images(address)
+            check_proxy_and_credential_helper(address)
         finally:
             registry.kill()
             registry.wait()

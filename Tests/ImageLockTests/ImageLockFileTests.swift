@@ -24,10 +24,21 @@ import Workloads
     #expect(try parse("\u{FEFF}" + sample.replacing("\n", with: "\r\n")) == lock)
   }
 
+  @Test("a lock stays one in UTF-16, with keys in another letter case, and with sorted keys") func opensEditedLock() throws {
+    let lock = try parse(sample)
+    let wide: [UInt8] = [0xFF, 0xFE] + sample.utf8.flatMap { [$0, 0] }
+    #expect(try ImageLock(bytes: wide) == lock)
+    #expect(try parse(sample.replacing("healthCheck", with: "Healthcheck")) == lock)
+    #expect(ImageLock.isLock(wide))
+    #expect(ImageLock.isLock(Array(#"{"format": 1, "images": [], "kind": "swarmlab-image-lock"}"#.utf8)))
+    #expect(!ImageLock.isLock(Array(#"{"name": "package.json"}"#.utf8)))
+  }
+
   @Test(
     "a wrong value or a later format is refused",
     arguments: [
       ("\"format\": 1", "\"format\": 2"), ("45s", "-1s"), ("3000/tcp", "x"), ("sha256:0", "md5:"), ("{", "<"),
+      ("volumes", "volume"), ("retries", "tries"),
     ])
   func refusesWrongValues(old: String, new: String) {
     #expect(throws: ImageLock.FormatError.self) { try parse(sample.replacing(old, with: new)) }

@@ -1,5 +1,7 @@
+import Applications
 import ArgumentParser
 import EngineTypes
+import ExperimentPlanning
 import OSSupport
 import Personas
 import SimBase
@@ -34,7 +36,8 @@ struct SimulatedImageOptions: ParsableArguments {
   }
 
   /// Whether any of these options is on the command line.
-  var areGiven: Bool { personas != nil || imageLock != nil || strictImages || !outsideServer.isEmpty }
+  var areGiven: Bool { imageLock != nil || areGivenBesideLock }
+  var areGivenBesideLock: Bool { personas != nil || strictImages || !outsideServer.isEmpty }
 
   /// Loads the simulated image descriptions for a new lab, from `--personas` or `$SWARMLAB_PERSONAS`.
   func loadPersonaCatalog() throws -> ImagePersonaCatalog {
@@ -64,11 +67,12 @@ struct SimulatedImageOptions: ParsableArguments {
     let lock: ImageLock
     do { lock = try ImageLock(bytes: bytes) } catch { throw .refused("\(path) \(error.reason.printable)") }
     let files = lock.stackFiles.map { Files.parentFolder(of: Files.absolutePath(path)) + "/" + $0 }
-    guard !files.isEmpty, files.allSatisfy(Files.isRegularFile), let stack = try? StackImages(files: files) else {
+    guard files.allSatisfy(Files.isRegularFile), let stack = try? StackImages(files: files, reading: .ofThisMachine())
+    else {
       CommandLineIO.writeError("swarmlab: the stack of \(path) cannot be read, so the lock may be stale.")
       return lock
     }
-    let differences = lock.differences(from: stack.uses.map(\.reference))
+    let differences = stack.differences(from: lock)
     if let message = ImageLock.stalenessMessage(ofFile: path, differences: differences) {
       CommandLineIO.writeError("swarmlab: \(message).")
     }

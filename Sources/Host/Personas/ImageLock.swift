@@ -31,7 +31,7 @@ public struct ImageLock: Sendable, Equatable {
     do { document = try JSON.parse(DecodedTextFile(bytes).text) } catch {
       throw Self.invalid("it is not JSON (\(error.message))")
     }
-    guard document["kind"] == Self.kind, let format = document["format"].int, format >= 1 else {
+    guard document.field("kind") == Self.kind, let format = document.field("format").int, format >= 1 else {
       throw Self.invalid("it lacks the keys `kind` and `format` of a lock")
     }
     guard format <= Self.format else {
@@ -39,15 +39,17 @@ public struct ImageLock: Sendable, Equatable {
         reason: "is an image lock of format \(format), which a later swarmlab wrote; this one knows formats up to "
           + "\(Self.format). Use that version or a newer one.", isOfLaterFormat: true)
     }
-    guard let entries = document["images"].array else { throw Self.invalid("it has no list `images`") }
+    guard let entries = document.field("images").array else { throw Self.invalid("it has no list `images`") }
     var images: [ImageFacts] = []
     for entry in entries { images.append(try ImageFacts(lockEntry: entry)) }
-    self.init(stackFiles: (document["stacks"].array ?? []).compactMap(\.string), images: images)
+    self.init(stackFiles: (document.field("stacks").array ?? []).compactMap(\.string), images: images)
   }
 
-  /// Returns whether a file begins as a lock does, whatever its format and even if the rest is damaged.
-  public static func isLock(startingWith bytes: some Collection<UInt8>) -> Bool {
-    DecodedTextFile(Array(bytes.prefix(200))).text.filter { !$0.isWhitespace }.hasPrefix("{\"kind\":" + kind.text)
+  /// Returns whether a file is a lock of any format, or begins as one does and is damaged further on.
+  public static func isLock(_ bytes: [UInt8]) -> Bool {
+    let text = DecodedTextFile(bytes).text
+    if let document = try? JSON.parse(text) { return document.field("kind") == kind }
+    return text.prefix(200).filter { !$0.isWhitespace }.hasPrefix("{\"kind\":" + kind.text)
   }
 
   /// The content of the file. The same facts give the same text.
@@ -102,6 +104,6 @@ extension ImageLock {
     if differences.isEmpty { return nil }
     let rest = differences.count > 5 ? ["\(differences.count - 5) more images differ"] : []
     let list = (differences.prefix(5) + rest).joined(separator: "; ")
-    return "the image lock \(path) is stale: \(list). `swarmlab images lock` renews it"
+    return "the image lock \(path) is stale: \(list). `swarmlab images lock -c FILE [IMAGE…]` renews it"
   }
 }

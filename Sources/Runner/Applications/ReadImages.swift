@@ -46,12 +46,16 @@ package struct ReadImages: Sendable {
     services.compactMap(\.imageFacts).filter { !all.contains($0) } + all
   }
 
-  /// Returns the message that the lock is stale; nil if there is no lock, or it fits these images.
-  package func stalenessMessage(forImages images: [String]) -> String? {
+  /// Returns the message that the lock is stale; nil if there is no lock, or it fits.
+  ///
+  /// `named` are the images of the stack files and of the planned command. A captured swarm also runs other stacks and
+  /// earlier versions, so one of its `running` images counts only if the lock has its repository for no other reason.
+  package func stalenessMessage(forImages named: [String], running: [String]) -> String? {
     guard let lock else { return nil }
-    let used = images.compactMap { try? ImageReference($0) }.filter {
-      captured.facts(for: $0) == nil || lock.content.images.facts(for: $0) != nil
-    }
+    let wanted = named.compactMap { try? ImageReference($0) }
+    let repositories = Set(lock.content.images.map(\.reference.name)).subtracting(wanted.map(\.name))
+    let present = running.compactMap { try? ImageReference($0) }.filter { repositories.contains($0.name) }
+    let used = (wanted + present).filter { captured.facts(for: $0) == nil || lock.content.images.facts(for: $0) != nil }
     return ImageLock.stalenessMessage(ofFile: lock.path, differences: lock.content.differences(from: used))
   }
 }

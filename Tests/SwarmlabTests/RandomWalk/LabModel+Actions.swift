@@ -4,6 +4,8 @@ import Foundation
 extension LabModel {
   /// Long enough for an election and for managers to reconnect.
   private static let settle = "swarmlab clock advance 90s"
+  /// The option with which each lab is made, unless it is a copy.
+  static let imageLockOption = "--image-lock '\(Command.repository)/Tests/ImageLockTests/Fixtures/format-1.json'"
 
   /// Applies an action to the model and returns its commands; nil, with the model unchanged, if it is not possible now.
   mutating func perform(_ action: WalkAction) -> [String]? {
@@ -139,7 +141,18 @@ extension LabModel {
       inShell(of: node, "find /var/lib/docker -type f | xargs cat >/dev/null", variant: action.item),
       inShell(of: node, "chmod -R go-w /var/lib/docker", variant: action.item),
     ]
-    return [ways[chosenBy: action.variant]]
+    return [ways[chosenBy: action.variant]] + pullLockedImage(on: node)
+  }
+
+  /// Pulls the locked image anew, which must still have its volume. That changes no fact.
+  private func pullLockedImage(on node: String) -> [String] {
+    let docker = "swarmlab exec \(node) docker"
+    let image = "registry.example.com/shop/api:1"
+    return [
+      "\(docker) pull -q \(image)",
+      #"test "$(\#(docker) image inspect -f '{{json .Config.Volumes}}' \#(image))" = '{"/data":{}}'"#,
+      "\(docker) rmi \(image)",
+    ]
   }
 
   private mutating func backUp(_ action: WalkAction) -> [String]? {
@@ -274,7 +287,8 @@ extension LabModel {
     let restored = State(
       managers: state.managers, workers: state.workers, facts: state.facts.swarmPart.merging(nodeFacts) { $1 })
     let capture = #"(eval "$(swarmlab env \#(manager))"; swarmlab capture --with-configs swarm.json)"#
-    return [Self.settle, capture] + copy(restored) { "swarmlab up --name \($0) --from swarm.json --seed 1 --speed 20" }
+    let options = "--from swarm.json --seed 1 --speed 20 \(Self.imageLockOption)"
+    return [Self.settle, capture] + copy(restored) { "swarmlab up --name \($0) \(options)" }
   }
 
   private mutating func switchLab() -> [String]? {

@@ -66,6 +66,7 @@ struct Fuzzer {
       case "image:": refusal = try rejectionMessageForPersona(yaml: input)
       case "lab:": refusal = try rejectionMessageForLabFile(String(input.dropFirst("lab: ".count)))
       case "import:": refusal = try rejectionMessageForImport(of: String(input.dropFirst("import: ".count)))
+      case "lock:": refusal = try rejectionMessageForImageLock(String(input.dropFirst("lock: ".count)))
       case "capture:":
         try restoreCapture(String(input.dropFirst("capture: ".count)))
         return nil
@@ -131,7 +132,17 @@ struct Fuzzer {
   }
 
   private func rejectionMessageForPersona(yaml text: String) throws -> String? {
-    let catalog = try ImagePersonaCatalog([ImagePersonaFile(name: "fuzz.yml", text: text)], isStrict: false)
+    try rejectionMessageForShopImage(
+      in: ImagePersonaCatalog([ImagePersonaFile(name: "fuzz.yml", text: text)], isStrict: false))
+  }
+
+  private func rejectionMessageForImageLock(_ text: String) throws -> String? {
+    var catalog = try ImagePersonaCatalog([], isStrict: false)
+    catalog.imageFacts = try ImageLock(bytes: Array(text.utf8)).images
+    return try rejectionMessageForShopImage(in: catalog)
+  }
+
+  private func rejectionMessageForShopImage(in catalog: ImagePersonaCatalog) throws -> String? {
     let host = try InProcessBackend(LabDocument("---\nnodes: [manager1]\n---\n"), seed: 1, catalog: catalog)
     return try rejectionMessage(
       runningScript: "docker run -d -p 80:80 shop && sleep 3 && curl localhost/a && sleep 3", on: host)

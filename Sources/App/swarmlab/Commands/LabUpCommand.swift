@@ -65,13 +65,15 @@ struct LabUpCommand: ParsableCommand {
   var allowOtherUsers: Bool = false
 
   /// Whether the user gave any command-line option that configures the lab's nodes or images.
-  private var describesLab: Bool {
-    managers != nil || workers != nil || bare || file != nil || subnet != nil || machines.areGiven || images.areGiven
-      || real.areGiven || lesson != nil || empty
+  private var describesLab: Bool { images.imageLock != nil || describesLabBesideLock }
+
+  private var describesLabBesideLock: Bool {
+    managers != nil || workers != nil || bare || file != nil || subnet != nil || machines.areGiven
+      || images.areGivenBesideLock || real.areGiven || lesson != nil || empty
   }
 
   func validate() throws {
-    if from != nil, describesLab {
+    if from != nil, describesLabBesideLock {
       throw ValidationError("--from takes the whole lab from its file; leave out the options that describe one.")
     }
     if let managers, managers < 1 {
@@ -115,13 +117,15 @@ struct LabUpCommand: ParsableCommand {
     if (managers ?? 0) + (workers ?? 0) >= 200 { DebugBuildWarning.printOptimisedBuildHint() }
     guard let from else { return try startLabServer(then: printLabSummary) }
     guard let swarm = try CapturedLab.readSwarm(at: from) else {
-      if seed != nil || speed != nil {
+      if seed != nil || speed != nil || images.imageLock != nil {
         throw ValidationError("--from takes the whole lab from its file; leave out the options that describe one.")
       }
       return try startLabServer(from: LabSource(SavedLab(at: from)), then: printLabSummary)
     }
     if swarm.tasks.count >= 500 { DebugBuildWarning.printOptimisedBuildHint() }
-    let source = try CapturedLab(swarm).makeSource(seed: seed ?? Self.randomSeed(), speed: speed ?? 1)
+    let captured = try CapturedLab(swarm, imageLock: images.imageLock)
+    if let message = captured.staleLockMessage { CommandLineIO.writeError("swarmlab: \(message).") }
+    let source = captured.makeSource(seed: seed ?? Self.randomSeed(), speed: speed ?? 1)
     try startLabServer(from: source, then: printLabSummary)
   }
 

@@ -1,9 +1,10 @@
 import Applications
 import ArgumentParser
-import Builder
 import DockerCLI
 import EngineTransport
 import EngineTypes
+import Experiment
+import ExperimentPlanning
 import ImageLocking
 import OSSupport
 import Personas
@@ -13,6 +14,10 @@ import Workloads
 struct ImagesCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "images", abstract: "Read your own images, so that labs need not guess them.",
+    discussion: """
+      Example:
+        swarmlab images lock -c stack.yml
+      """,
     subcommands: [LockImagesCommand.self])
 }
 
@@ -26,14 +31,21 @@ struct LockImagesCommand: ParsableCommand {
       and downloads no layer. Values that may be credentials are left out, so the file can be committed. `up`, \
       `experiment` and `plan` take it with --image-lock.
 
-      Example:
+      Examples:
         swarmlab images lock -c stack.yml
+        swarmlab images lock -c stack.yml registry.example.com/shop/api:2
       """)
 
+  @Argument(help: ArgumentHelp("Further images, such as those of a planned update.", valueName: "image"))
+  var furtherImages: [String] = []
   @Option(
     name: [.customShort("c"), .customLong("compose-file")],
     help: ArgumentHelp("A stack file. Can be repeated.", valueName: "file"))
   var composeFiles: [String] = []
+  @Option(
+    name: .shortAndLong,
+    help: ArgumentHelp("A variable for the stack files. Can be repeated.", valueName: "name=value"))
+  var env: [String] = []
   @Option(
     name: .shortAndLong,
     help: ArgumentHelp("The file to write. An earlier lock is replaced, but no other file.", valueName: "file"))
@@ -51,7 +63,12 @@ struct LockImagesCommand: ParsableCommand {
   private var timeLimit: SimBase.Duration { SimBase.Duration(parsing: timeout) ?? .zero }
 
   func validate() throws {
-    if composeFiles.isEmpty { throw ValidationError("name the stack, as in `swarmlab images lock -c stack.yml`.") }
+    if composeFiles.isEmpty, furtherImages.isEmpty {
+      throw ValidationError("name the stack, as in `swarmlab images lock -c stack.yml`.")
+    }
+    if let file = furtherImages.first(where: Files.isRegularFile) {
+      throw ValidationError("\(file) is a file. Name a stack with -c, as in `swarmlab images lock -c stack.yml`.")
+    }
     if output.isEmpty || output == "-" { throw ValidationError("--output: name a file, such as images.lock.json.") }
     if timeLimit < .seconds(1) || timeLimit > .hours(1) {
       throw ValidationError("--timeout \(timeout): write a duration from 1s to 1h, such as 60s.")
@@ -60,7 +77,7 @@ struct LockImagesCommand: ParsableCommand {
 
   func run() throws {
     let earlier = try readEarlierLock()
-    let stack = try StackImages(files: composeFiles)
+    let stack = try readStack()
     let read = try makeReader()
     var images: [ImageFacts] = []
     var bases: [ImageFacts] = []
@@ -90,8 +107,24 @@ struct LockImagesCommand: ParsableCommand {
       report("\(old.reference.familiar): no longer used")
     }
     try finish(
-      ImageLock(stackFiles: composeFiles.filter { $0 != "-" }.map(pathFromLock), images: images), earlier: earlier)
+      ImageLock(stackFiles: composeFiles.map(pathFromLock), images: images), earlier: earlier)
     if failures > 0 { throw LabError.refused("\(failures) of \(stack.uses.count) images could not be read.") }
+  }
+
+  private func readStack() throws -> StackImages {
+    var stack: StackImages
+    do {
+      let variables = try ExperimentDefinitionOptions.parseVariables(env)
+      stack = try StackImages(files: composeFiles, variables: variables, reading: .ofThisMachine())
+    } catch { throw error.labError }
+    for image in furtherImages {
+      guard let reference = try? ImageReference(image) else {
+        throw LabError.malformed("'\(image.printable)' is not the name of an image. Write one such as shop/api:2.")
+      }
+      stack.add(reference)
+    }
+    if stack.uses.isEmpty { throw LabError.malformed("\(composeFiles.joined(separator: ", ")): there is no image.") }
+    return stack
   }
 
   private func makeReader() throws -> (ImageReference) throws -> ImageFacts {
@@ -112,11 +145,9 @@ struct LockImagesCommand: ParsableCommand {
     throws -> ImageFacts
   {
     do { return try read(use.reference) } catch {
-      guard earlier == nil || earlier?.origin == .dockerfile, let dockerfile = use.readDockerfile() else { throw error }
+      guard earlier == nil || earlier?.origin == .dockerfile, let dockerfile = use.dockerfile else { throw error }
       report("\(use.reference.familiar): \(error). Its Dockerfile is read instead.")
-      let facts = ImageFacts(
-        use.reference, dockerfile: dockerfile, target: use.build?.target, arguments: use.build?.arguments ?? [:]
-      ) { base in
+      let facts = dockerfile.makeFacts(named: use.reference) { base in
         if base == .scratch { return nil }
         do {
           let facts = try read(base)
@@ -134,12 +165,11 @@ struct LockImagesCommand: ParsableCommand {
 
   private func readEarlierLock() throws -> ImageLock? {
     guard Files.exists(output) else { return nil }
-    let start = Files.isRegularFile(output) ? try Files.readStart(of: output) : [0]
-    if start.isEmpty { return nil }
-    guard ImageLock.isLock(startingWith: start) else {
+    let bytes = Files.isRegularFile(output) ? (try? Files.read(output, as: .text)) : nil
+    if bytes?.isEmpty == true { return nil }
+    guard let bytes, ImageLock.isLock(bytes) else {
       throw LabError.refused("\(output) exists and is not an image lock, so it is left as it is. Name another file.")
     }
-    let bytes = try Files.read(output, as: .text)
     do { return try ImageLock(bytes: bytes) } catch {
       if error.isOfLaterFormat { throw LabError.refused("\(output) \(error.reason)") }
       // A damaged lock, such as one with a merge conflict, is what this command repairs.

@@ -25,14 +25,18 @@ struct CapturedLab {
     return isJSON ? try CapturedSwarm(contentsOf: path) : nil
   }
 
-  init(_ swarm: CapturedSwarm) throws(LabError) {
+  init(_ swarm: CapturedSwarm, imageLock: String? = nil) throws(LabError) {
     self.swarm = swarm
     var spec = ExperimentSpec()
     spec.captured = swarm
-    do { plan = try ExperimentPlan(spec, ExperimentInputReader(RecordedExperimentInput())) } catch {
+    spec.imageLock = imageLock
+    let input: ExperimentInputReader = imageLock == nil ? .init(RecordedExperimentInput()) : .ofThisMachine()
+    do { plan = try ExperimentPlan(spec, input) } catch {
       throw Self.cannotRestore(error.reason)
     }
   }
+
+  var staleLockMessage: String? { plan.staleLockMessage }
 
   func makeSource(seed: UInt64, speed: Double) -> LabSource {
     LabSource(plan, seed: seed, speed: speed) { folder, _ in

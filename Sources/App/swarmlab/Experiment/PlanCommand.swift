@@ -73,7 +73,7 @@ struct PlanCommand: ParsableCommand {
 
   private func run(_ line: DryRunCommandLine) throws -> ExitCode {
     let host = CurrentProcessCLIHost(variables: [:])
-    let input = ExperimentInputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
+    let input = ExperimentInputReader.ofThisMachine(host)
     var dryRun = try DryRun(line, options: options, in: host, reading: input) {
       if let from { return try DryRunSource(file: from, reading: input) }
       if let context { return try DryRunSource(named: "context \(context)", reading: ReadOnlyEngine(context: context)) }

@@ -74,7 +74,7 @@ struct RunExperimentCommand: ParsableCommand {
 
   func run() throws {
     let host = CurrentProcessCLIHost(variables: [:])
-    let input = ExperimentInputReader(host) { Files.isRegularFile($0) ? Files.size(of: $0) : nil }
+    let input = ExperimentInputReader.ofThisMachine(host)
     do {
       if let open {
         return try ExperimentRunLabCreator(plans: command.options.makePlans(reading: input), lab: lab)

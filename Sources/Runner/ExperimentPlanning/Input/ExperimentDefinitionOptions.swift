@@ -181,17 +181,24 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
     spec.ignoredServices += ignore
     spec.personas = personas ?? spec.personas
     spec.imageLock = imageLock ?? spec.imageLock
-    for text in env {
-      guard let match = text.wholeMatch(of: /(?s)([^=]+)=(.*)/) else {
-        throw .badInput("--env \(text): write NAME=VALUE.")
-      }
-      spec.variables[String(match.1)] = String(match.2)
-    }
+    for (name, value) in try Self.parseVariables(env) { spec.variables[name] = value }
     for text in startup {
       let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
       spec.startups[parts.count == 2 ? parts[0] : ""] = try Self.parseDuration(
         parts.last ?? "", flag: "--startup", minimum: .zero)
     }
+  }
+
+  /// Parses the values of `--env`.
+  package static func parseVariables(_ texts: [String]) throws(ExperimentError) -> SortedMap<String, String> {
+    var variables = SortedMap<String, String>()
+    for text in texts {
+      guard let match = text.wholeMatch(of: /(?s)([^=]+)=(.*)/) else {
+        throw .badInput("--env \(text): write NAME=VALUE.")
+      }
+      variables[String(match.1)] = String(match.2)
+    }
+    return variables
   }
 
   private func applyScenarioOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {

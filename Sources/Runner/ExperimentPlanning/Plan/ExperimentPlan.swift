@@ -108,8 +108,9 @@ package struct ExperimentPlan: Sendable {
     let pluginNotes =
       isReal || restore != nil ? [] : deployed.flatMap { Self.replacePluginVolumesWithLocal(of: $0, in: host) }
     files = input.recorded
+    let named = (written + later.flatMap(\.services) + plannedServices).map(\.container.image)
     staleLockMessage = readImages.stalenessMessage(
-      forImages: (own + later.flatMap(\.services)).map(\.image) + plannedServices.map(\.container.image))
+      forImages: named, running: (restore?.services ?? []).map(\.image))
     substitutes = host.substitutes
     generatedFiles = host.generatedFiles
 

@@ -24,8 +24,11 @@ package struct CapturedService: Sendable {
     var isPendingWithCurrentSpec: Bool { isWanted && state == .pending && outdatedFields.isEmpty }
   }
 
-  /// The service, as `GET /services` lists it.
-  package let object: JSON
+  /// The service as `GET /services` lists it. Its parts are sent on as they are, so that no field is lost.
+  let object: JSON
+  /// The Raft index of the service's last change.
+  let version: Int64
+  let updateState: String
   package let spec: ServiceSpec
   /// One task for each slot, and the pending replacements of a stuck start-first update.
   package private(set) var tasks: [Task] = []
@@ -38,6 +41,8 @@ package struct CapturedService: Sendable {
   init(_ object: JSON, tasks objects: [JSON], usableNodes: Set<String>) {
     self.object = object
     spec = ServiceSpec(examining: object["Spec"])
+    version = object["Version"]["Index"].int ?? 0
+    updateState = object["UpdateStatus"]["State"].string ?? ""
     let iteration = object["JobStatus"]["JobIteration"]["Index"].int ?? 0
     let all = objects.filter { $0["JobIteration"]["Index"].int ?? 0 == iteration }
       .map { Task($0, serviceImage: image) }.filter { $0.desiredState != .remove }
@@ -73,7 +78,6 @@ package struct CapturedService: Sendable {
   package var container: SwarmModel.ContainerSpec { spec.task.container ?? .init() }
   package var image: String { container.image }
   package var isRunning: Bool { tasks.contains(where: \.isRunning) }
-  var updateState: String { object["UpdateStatus"]["State"].string ?? "" }
   var isUpdatePaused: Bool { ["paused", "rollback_paused"].contains(updateState) }
   package var isUpdating: Bool { ["updating", "rollback_started"].contains(updateState) }
   /// The state of the update in the lab; nil if the lab begins with every task up to date.

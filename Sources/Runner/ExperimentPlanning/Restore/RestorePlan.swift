@@ -129,9 +129,7 @@ package struct RestorePlan: Sendable {
       change(&environment.images[CapturedEnvironment.key(of: reference), default: .init()], reference)
     }
     // Where a tag has moved, the service that was updated last has its newest digest.
-    for service in services.sorted(by: {
-      $0.object["Version"]["Index"].int ?? 0 < $1.object["Version"]["Index"].int ?? 0
-    }) {
+    for service in services.sorted(by: { $0.version < $1.version }) {
       environment.programs[service.name] = service.programs
       environment.healthChecks[service.name] = service.container.healthcheck.flatMap { $0.test.isEmpty ? nil : $0.test }
       for program in service.programs {
