@@ -185,6 +185,8 @@ def check_engine(image):
     plan = ["plan", "--context", "prod", "--seeds", "1", "--max-outage", "30s"]
     update = ["service", "update", "--image", image, "api"]
     swarmlab(*plan, *update)
+    swarmlab("images", "lock", "-o", "other.json", image.removesuffix(":1") + ":2")
+    expect("is stale", swarmlab(*plan, "--image-lock", "other.json", *update))
     assert "stale" not in swarmlab(*plan, "--image-lock", "images.lock.json", *update, status=1)
 
 

@@ -24,7 +24,9 @@ import Workloads
     #expect(try parse("\u{FEFF}" + sample.replacing("\n", with: "\r\n")) == lock)
   }
 
-  @Test("a lock stays one in UTF-16, with keys in another letter case, and with sorted keys") func opensEditedLock() throws {
+  @Test("a lock stays one in UTF-16, with keys in another letter case, and with sorted keys") func opensEditedLock()
+    throws
+  {
     let lock = try parse(sample)
     let wide: [UInt8] = [0xFF, 0xFE] + sample.utf8.flatMap { [$0, 0] }
     #expect(try ImageLock(bytes: wide) == lock)

@@ -53,6 +53,7 @@ package struct ExperimentRunOptions: ParsableArguments {
     try reports.checkPaths(and: fix, in: host)
     let plans = try options.makePlans(reading: input, usesRealEngines: isReal && !describe)
     try checkOutputs(against: plans, reading: input)
+    host.warnOfStaleLocks(of: plans)
     if describe {
       host.write(
         Array(try plans[0].applicationDescriptionYAML(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
@@ -77,6 +78,7 @@ package struct ExperimentRunOptions: ParsableArguments {
       throw ExperimentError.badInput(
         "a capture lacks the secrets and settings that real programs need: use -c stack.yml in place of --from.")
     }
+    host.warnOfStaleLocks(of: plans)
     if describe {
       let yaml = try experiment.describe(plans[0], seed: UInt64(seed), reading: input, simulate: simulate)
       host.write(Array(yaml.utf8), to: .output)
@@ -107,6 +109,10 @@ package struct ExperimentRunOptions: ParsableArguments {
     for path in reports.paths + [fix].compactMap(\.self) where captures.contains(input.absolutePath(path)) {
       throw .badInput("\(path) is the captured swarm, and would be replaced: name a new file.")
     }
+    let locks = plans.compactMap(\.spec.imageLock).map(input.absolutePath)
+    for path in reports.paths + [fix].compactMap(\.self) where locks.contains(input.absolutePath(path)) {
+      throw .badInput("\(path) is the image lock, and would be replaced: name a new file.")
+    }
     guard let fix else { return }
     if plans[0].spec.stacks.isEmpty { throw .badInput("--fix writes an override for a stack file: add -c stack.yml.") }
     if plans[0].spec.stacks.flatMap(\.files).map(input.absolutePath).contains(input.absolutePath(fix)) {
@@ -120,6 +126,15 @@ package struct ExperimentRunOptions: ParsableArguments {
 
   private func write(_ report: ExperimentReport, in host: any CLIHost) throws {
     try reports.write(report, defaultFormat: host.isTerminal(.output) ? .summary : .table, in: host)
+  }
+}
+
+extension CLIHost {
+  /// Writes to standard error, because a summary leaves out what is not covered.
+  func warnOfStaleLocks(of plans: [ExperimentPlan]) {
+    for message in Set(plans.compactMap(\.staleLockMessage)).sorted() {
+      write(Array("swarmlab: \(message).\n".utf8), to: .error)
+    }
   }
 }
 

@@ -78,6 +78,7 @@ package struct DryRun {
     for path in options.reports.paths where readFiles.contains(host.resolvingSymlinks(input.absolutePath(path))) {
       throw ExperimentError.badInput("the report would replace \(path), which the plan reads: name a new file.")
     }
+    host.warnOfStaleLocks(of: [plan])
     var runs = try runSeeds(of: plan, simulate: simulate)
     for index in runs.indices { runs[index].hideValues(with: mask) }
     return makeReport(of: runs, plan: plan)
