@@ -8,10 +8,10 @@ extension LabServer {
       ?? machines.firstIndex { $0.isLaptop && $0.name == name }
   }
 
-  /// Opens listeners for added machines and closes those of removed machines.
+  /// Opens listeners for added and restarted machines, and closes those of removed machines.
   func syncListenersWithMachines() {
     let mark = world.machineListRevision()
-    if mark == machinesMark { return }
+    if mark == machinesMark, world.activeFaultCount() == faultCountOfListeners { return }
     machinesMark = mark
     let known = world.machines()
     for (number, machine) in known.enumerated().dropFirst(machines.count) {

@@ -30,6 +30,8 @@ package final class LabServer {
   /// The current machines, by node index.
   package var machines: [SimulatedLabMachine]
   var machinesMark = -1
+  /// The number of active faults when the listeners were last updated. A fault that expires may start a node.
+  private(set) var faultCountOfListeners = 0
   private(set) lazy var laptopFiles = BindMountUploader { [unowned self] in log($0) }
   /// The nodes' Engine API listeners, or nil until they are bound.
   package var endpoints: NodeListeningSockets?
@@ -149,6 +151,7 @@ package final class LabServer {
 
   /// Closes the listeners of nodes that are down, and reopens those of nodes that are up again.
   func syncListenersWithNodeStates() {
+    faultCountOfListeners = world.activeFaultCount()
     for (node, machine) in machines.enumerated() {
       opening +=
         endpoints?.openOrCloseListeners(

@@ -146,6 +146,8 @@ package class LabServerSimulation {
   /// Returns a value that changes whenever a machine is added, removed, or switched on or off.
   package func machineListRevision() -> Int { world.fleetRevision }
 
+  package func activeFaultCount() -> Int { world.faults.active.count }
+
   /// Returns whether a node's engine is running. The simulated client machine's engine always counts as running.
   package func isEngineRunning(onNode node: Int) -> Bool {
     let host = HostID(node)
