@@ -9,7 +9,7 @@ OPTIMISED := .build/release/swarmlab
 SWARMLAB ?= .build/debug/swarmlab
 # The test targets of `make test`. All others belong to `make test-slow`.
 QUICK_TESTS := RecordedSwarmTests SimulationTests SimBaseTests SimKernelTests EngineTests WorkloadsTests \
-  DataplaneTests RaftTests AllocatorTests SchedulerTests OrchestratorTests DispatcherTests LeaderTests WorkerTests
+  DataplaneTests AllocatorTests SchedulerTests OrchestratorTests DispatcherTests LeaderTests WorkerTests
 PREFIX ?= /usr/local
 # sh does not expand the tilde of PREFIX=~/.local.
 TARGET := $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
