@@ -1,7 +1,7 @@
 import ArgumentParser
 import ClusterControl
 import LabClient
-import LabFiles
+import DockerMachineCLI
 import LabStore
 import OSSupport
 

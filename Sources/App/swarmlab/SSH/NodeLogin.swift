@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterControl
+import DockerMachineCLI
 import EngineTypes
 import LabClient
 import LabFiles
@@ -35,7 +36,7 @@ struct NodeLogin {
   /// Throws ssh's error if a fault or a firewall keeps a connection from port 22.
   func connect() throws {
     try PausedClockWarningPrinter.throwIfPaused(folder, consequence: "no connection would be made")
-    let probe: JSON = ["words": .stringArray(["nc", "-zv", "-w", "5", node, "22"])]
+    let probe: JSON = ["words": .stringArray(["nc", "-zvv", "-w", "5", node, "22"])]
     let answer = try LabControlSocketClient(folder).post("/run", probe)
     let failure = OpenSSHCommandLine.connectionFailure(to: host, probeMessages: answer["errors"].string ?? "")
     if let failure { throw LabError.refused(failure) }
@@ -51,9 +52,7 @@ struct NodeLogin {
       return EngineSocketRelay(path: folder.sockets.nodeSocketPath(forNode: node)).run()
     }
     var flags = line.options.contains("n") ? [] : ["-i"]
-    if CommandLineIO.isInteractive, line.options.contains("t") || command.isEmpty && !line.options.contains("T") {
-      flags.append("-t")
-    }
+    if CommandLineIO.isInteractive, line.wantsTerminal ?? command.isEmpty { flags.append("-t") }
     return try execute(command.isEmpty ? ["bash"] : ["bash", "-c", command], flags: flags)
   }
 

@@ -1,5 +1,5 @@
 import ArgumentParser
-import LabFiles
+import DockerMachineCLI
 import LabStore
 import OSSupport
 import SimBase

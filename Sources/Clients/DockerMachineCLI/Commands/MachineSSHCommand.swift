@@ -30,10 +30,11 @@ enum MachineSSHCommand {
       throw CLIError("Error: Cannot run SSH command: Host \(machine.name.goQuoted) is not running")
     }
     let host = call.session.host
-    let (wantsTerminal, arguments) = parseSSHOptions(in: Array(call.arguments.dropFirst()))
+    let line = OpenSSHCommandLine(of: "ssh", [machine.name] + call.arguments.dropFirst())
+    let arguments = line.operands.dropFirst()
     let isShell = arguments.isEmpty
     var program = MachineExecRequest(isShell ? ["sh", "-l"] : ["sh", "-c", arguments.joined(separator: " ")])
-    program.isTerminal = wantsTerminal ?? (isShell && host.isTerminal(.input))
+    program.isTerminal = line.wantsTerminal ?? (isShell && host.isTerminal(.input))
     program.size = program.isTerminal ? host.terminalSize : nil
     // Without a TTY, terminal input is not attached, so that the command does not wait for the user to send EOF.
     program.hasInput = program.isTerminal || !host.isTerminal(.input)
@@ -51,24 +52,5 @@ enum MachineSSHCommand {
       }
     }
     if status != 0 { throw CLIError("exit status \(status)") }
-  }
-
-  /// Separates ssh's options from the command. `wantsTerminal` is true for `-t`, false for `-T`, and otherwise nil.
-  private static func parseSSHOptions(in arguments: [String]) -> (wantsTerminal: Bool?, command: [String]) {
-    var rest = arguments[...]
-    var wantsTerminal: Bool?
-    while let word = rest.first, word.hasPrefix("-"), word.count > 1 {
-      rest.removeFirst()
-      if word == "--" { break }
-      // The first option that takes a value consumes the rest of the argument, or else the next argument.
-      let letters = word.dropFirst()
-      let valued = letters.firstIndex { "BbcDEeFIiJLlmOoPpQRSWw".contains($0) }
-      for letter in letters[..<(valued ?? letters.endIndex)] {
-        if letter == "t" { wantsTerminal = true }
-        if letter == "T" { wantsTerminal = false }
-      }
-      if let valued, letters.index(after: valued) == letters.endIndex { _ = rest.popFirst() }
-    }
-    return (wantsTerminal, Array(rest))
   }
 }

@@ -1,5 +1,6 @@
 import ClusterControl
 import DockerCLI
+import DockerMachineCLI
 import OSSupport
 import Shell
 import SimBase
@@ -82,7 +83,7 @@ extension BuiltInProgramProcess {
     let console = ShellSessionTerminal()
     let settings = shell.machine.shellSettings(on: backend, for: console)
     let probe = ShellProcessRunner(
-      ShellProcess(command: ["nc", "-zv", "-w", "5", node.name, "22"], settings), at: shell.machine,
+      ShellProcess(command: ["nc", "-zvv", "-w", "5", node.name, "22"], settings), at: shell.machine,
       files: shell.files, console: console, among: shell.prompts
     ) { console.write($1) }
     defer { probe.close() }

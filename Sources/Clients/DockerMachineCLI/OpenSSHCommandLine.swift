@@ -12,6 +12,9 @@ package struct OpenSSHCommandLine {
     "ssh": "bceilmopBDEFIJLOPQRSwW", "scp": "cDFiJlMoPSX", "sftp": "bBcDFiJloPRsSX", "ssh-keyscan": "fOpTt",
   ]
 
+  /// True after `-t` and false after `-T`, whichever comes last; nil without either.
+  package var wantsTerminal: Bool? { options.last(where: "tT".contains).map { $0 == "t" } }
+
   /// Why a lab cannot serve this ssh command; nil if it can.
   package var sessionRefusal: String? {
     options.first(where: "DfGLMNORsWw".contains).map {
@@ -19,12 +22,13 @@ package struct OpenSSHCommandLine {
     }
   }
 
-  /// Returns ssh's error if the messages of `nc -zv HOST 22` show that the port cannot be reached.
+  /// Returns ssh's error, unless the messages of `nc -zvv HOST 22` show that the port can be reached.
   ///
   /// No server listens there, so a refusal shows that packets pass in both directions.
   package static func connectionFailure(to host: String, probeMessages: String) -> String? {
-    if probeMessages.includes("No route to host") { return "connect to host \(host) port 22: No route to host" }
-    return probeMessages.includes("timed out") ? "connect to host \(host) port 22: Connection timed out" : nil
+    if ["Connection refused", "succeeded!", ") open"].contains(where: { probeMessages.includes($0) }) { return nil }
+    let reason = probeMessages.includes("timed out") ? "Connection timed out" : "No route to host"
+    return "connect to host \(host) port 22: \(reason)"
   }
 
   package init(of program: String, _ arguments: [String]) {
