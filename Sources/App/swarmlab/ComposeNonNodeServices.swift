@@ -23,9 +23,7 @@ struct ComposeNonNodeServices {
     if status != 0 {
       throw LabError.refused("\(services.joined(separator: ", ")) could not be started. The nodes are running.")
     }
-    if isWholeFile {
-      return CommandLineIO.writeError("The machines are containers of the laptop. `swarmlab status` lists them.")
-    }
+    if isWholeFile { return }
     let laptop = try BlockingEngineClient(host: host)
     let filters = #"{"label":{"com.docker.compose.project=\#(folder.name.lowercased())":true}}"#
     let path = "/v1.51/containers/json?all=1&filters=" + PercentEncoding.encode(filters)

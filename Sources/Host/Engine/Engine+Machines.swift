@@ -132,6 +132,16 @@ extension Engine {
     else { return launch }
     return .program(ImagePersonaLibrary.unprivilegedEngine)
   }
+
+  /// Returns a container's persona. If a node serves the API without TLS, its `dockerd` logs those ports, since test rigs
+  /// wait for that line.
+  mutating func personaForNewProcess(in containerNumber: ContainerNumber) -> Shared<Persona> {
+    let usual = persona(of: containerNumber)
+    guard let ports = machineFlags(of: disk.containers[existing: containerNumber].id)?.flags.plainAPIPorts,
+      !ports.isEmpty
+    else { return usual }
+    return Shared(usual.value.withDockerd(listeningOn: ports))
+  }
 }
 
 extension Engine {

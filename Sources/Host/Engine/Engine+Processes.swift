@@ -248,7 +248,7 @@ extension Engine {
     extraEnvironment extra: [String] = [],
     at now: Instant
   ) -> ProcessStartOptions {
-    var setting = ProcessStartOptions(in: persona(of: containerNumber))
+    var setting = ProcessStartOptions(in: personaForNewProcess(in: containerNumber))
     let config = container.config.value
     // The user was validated at start, but `/etc/passwd` may have changed since; fall back to root.
     setting.user = (try? resolveUser(user, of: containerNumber, at: now)) ?? UserIdentity()

@@ -121,7 +121,7 @@ extension Engine {
     if !isMain, isNodeContainer(containerNumber), NodeAdminCommands.parseAdminCommand(commandLine) != nil {
       return .command(commandLine)
     }
-    let persona = persona(of: containerNumber).value
+    let persona = personaForNewProcess(in: containerNumber).value
     let script = isMain ? persona.scriptArgument(in: commandLine) : nil
     var refusal = CommandLaunchError.notOnPath("")
     if script == nil {

@@ -96,7 +96,7 @@ public enum WebServerSoftware: UInt8, Hashable, Sendable {
   }
 
   /// Returns the reason phrase for a status. Tomcat sends none.
-  func reasonPhrase(forStatus status: Int) -> String {
+  public func reasonPhrase(forStatus status: Int) -> String {
     if self == .spring { return "" }
     if self == .flask { return (WebServerSoftware.reasons[status] ?? "").uppercased() }
     if self == .nginx, status == 405 { return "Not Allowed" }

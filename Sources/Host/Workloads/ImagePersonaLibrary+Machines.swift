@@ -24,18 +24,37 @@ extension Persona {
   static let nodeTools: [String] =
     ["ab", "apt", "apt-get", "bash", "curl", "dig", "getent", "jq", "redis-cli", "ss", "sudo"] + NodeAdminCommands.names
 
+  /// The daemon as the image starts it by default, with TLS.
+  ///
   /// Source: docker-library/docker `dockerd-entrypoint.sh`.
-  static let dockerEngine = SimulatedProgram(
-    prologue: [
+  static let dockerEngine = dockerEngine(
+    listeningOn: [2_376],
+    after: [
       .writeError("Certificate request self-signature ok"), .writeError("subject=CN=docker:dind server"),
       .print("/certs/server/cert.pem: OK"), .writeError("Certificate request self-signature ok"),
       .writeError("subject=CN=docker:dind client"), .print("/certs/client/cert.pem: OK"),
-      .print("iptables v1.8.11 (nf_tables)"), .writeError("level=info msg=\"Starting up\""),
-      .writeError("level=info msg=\"Daemon has completed initialization\""),
-      .writeError("level=info msg=\"API listen on /var/run/docker.sock\""),
-      .writeError("level=info msg=\"API listen on [::]:2376\""),
-    ],
-    onStop: .exits(0, after: .milliseconds(250)))
+      .print("iptables v1.8.11 (nf_tables)"),
+    ])
+
+  /// Returns a daemon that logs its start, and the TCP ports of its API.
+  private static func dockerEngine(listeningOn ports: [UInt16], after preparation: [SimulatedProgramStep] = [])
+    -> SimulatedProgram
+  {
+    let addresses = ["/var/run/docker.sock"] + ports.map { "[::]:\($0)" }
+    let messages = ["Starting up", "Daemon has completed initialization"] + addresses.map { "API listen on \($0)" }
+    return SimulatedProgram(
+      prologue: preparation + messages.map { .writeError("level=info msg=\"\($0)\"") },
+      onStop: .exits(0, after: .milliseconds(250)))
+  }
+
+  /// Returns this `docker` image with a daemon that makes no certificates, and listens on these ports.
+  public func withDockerd(listeningOn ports: [UInt16]) -> Persona {
+    var persona = self
+    for index in binaries.indices where binaries[index].program.value == Self.dockerEngine {
+      persona.binaries[index].program = Shared(Self.dockerEngine(listeningOn: ports))
+    }
+    return persona
+  }
 
   /// Whether this is a `docker` image that contains the daemon.
   public var hasDockerd: Bool { name == "docker" && !binaries.isEmpty }

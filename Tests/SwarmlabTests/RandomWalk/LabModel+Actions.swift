@@ -34,6 +34,7 @@ extension LabModel {
     case .slowNode: oneCommand(toggleSlowNode(action), after: before)
     case .grow: oneCommand(grow(), after: before)
     case .upgrade: changeEngineVersion(action)
+    case .scriptedMachine: useScriptedMachine(action)
     case .stopAndUp: stopAndUp()
     case .killServer: killServer()
     case .replaceAndBringBack: replaceAndBringBack()
@@ -241,6 +242,18 @@ extension LabModel {
     return ["swarmlab up --workers \(state.workers.count)"]
   }
 
+  /// Starts a machine outside the swarm, whose engine a shell runs. If it exists, calls its API and may remove it.
+  private mutating func useScriptedMachine(_ action: WalkAction) -> [String] {
+    let ping = "test \"$(laptop_docker exec rig curl -sS -m 30 localhost:2375/_ping)\" = OK"
+    if state.facts.updateValue("up", forKey: "node rig") == nil {
+      let script = "echo starting; exec dockerd -H tcp://0.0.0.0:2375"
+      return ["laptop_docker run -d --privileged --name rig docker:dind sh -c '\(script)'", Self.settle, ping]
+    }
+    if action.variant % 3 != 0 { return [ping] }
+    state.facts["node rig"] = nil
+    return [ping, "laptop_docker rm -f rig"]
+  }
+
   // MARK: The server
 
   private mutating func stopAndUp() -> [String] {
@@ -300,7 +313,8 @@ extension LabModel {
     let failing =
       "swarmlab exec \(manager) docker service create -d --name walkfails -u absent --restart-delay 20s nginx"
     let preparation = state.facts.updateValue("1", forKey: "service walkfails") == nil ? [failing] : []
-    let nodeFacts = state.facts.filter { $0.key.hasPrefix("node ") || $0.key.hasPrefix("engine ") }
+    var nodeFacts = state.facts.filter { $0.key.hasPrefix("node ") || $0.key.hasPrefix("engine ") }
+    nodeFacts["node rig"] = nil
     let restored = State(
       managers: state.managers, workers: state.workers, facts: state.facts.swarmPart.merging(nodeFacts) { $1 })
     let capture = #"(eval "$(swarmlab env \#(manager))"; swarmlab capture --with-configs swarm.json)"#

@@ -7,7 +7,7 @@ import SimBase
 struct WalkAction: Equatable {
   enum Kind: CaseIterable {
     case swarmObject, volume, nodeFile, read, pullLockedImage, backUp, restore, lessonResponse
-    case nodeDown, nodeUp, nodeRestart, slowNode, grow, upgrade
+    case nodeDown, nodeUp, nodeRestart, slowNode, grow, upgrade, scriptedMachine
     case stopAndUp, killServer, replaceAndBringBack
     case rewindCommand, rewindToInstant, undoRewind
     case fork, forkAtInstant, save, openSaved, openCapture, switchLab
@@ -18,7 +18,9 @@ struct WalkAction: Equatable {
       case .swarmObject, .killServer: 7
       case .nodeFile, .volume, .read: 5
       case .nodeRestart, .nodeUp, .rewindCommand, .lessonResponse: 3
-      case .stopAndUp, .rewindToInstant, .undoRewind, .openSaved, .restore, .upgrade, .pullLockedImage: 2
+      case .stopAndUp, .rewindToInstant, .undoRewind, .openSaved, .restore, .upgrade, .pullLockedImage,
+        .scriptedMachine:
+        2
       default: 1
       }
     }

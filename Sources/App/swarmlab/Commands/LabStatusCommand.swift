@@ -35,8 +35,8 @@ struct LabStatusCommand: ParsableCommand {
       CommandLineIO.printLine(JSON.object(fields + [JSON.Field("notModelled", .array(unmodelled))]).text)
       return
     }
-    CommandLineIO.printLine(
-      "Lab \(folder.name) is running: \(try folder.readConfiguration().summary), seed \(status["seed"].string ?? "?").")
+    let summary = try folder.readConfiguration().summary(machineCount: status["nodes"].array?.count ?? 0)
+    CommandLineIO.printLine("Lab \(folder.name) is running: \(summary), seed \(status["seed"].string ?? "?").")
     CommandLineIO.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
     if let page = status["dashboard"].string { CommandLineIO.printLine("dashboard     \(page)") }
     CommandLineIO.printWithReadableVirtualTimes(ClockCommand.statusText(of: ClockStatus(status)))

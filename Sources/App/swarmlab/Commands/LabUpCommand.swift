@@ -446,7 +446,10 @@ struct LabUpCommand: ParsableCommand {
 
   private func printLabSummary(_ folder: LabFolder, _ plan: LabConfiguration, isNew: Bool) {
     if json { return }
-    CommandLineIO.printLine("Lab \(plan.name) is up: \(plan.summary), seed \(plan.seed).")
+    let status = try? LabControlSocketClient(folder).get("/status")
+    let machines = status?["nodes"].array ?? []
+    let names = plan.nodes.isEmpty ? machines.compactMap { $0["name"].string } : plan.nodes.map(\.name)
+    CommandLineIO.printLine("Lab \(plan.name) is up: \(plan.summary(machineCount: names.count)), seed \(plan.seed).")
     if let real = plan.real { CommandLineIO.printLine("Its real containers run on \(real.host).") }
     if !isNew, let now = try? folder.readConfiguration(), now.block != plan.block {
       CommandLineIO.writeError(
@@ -456,14 +459,14 @@ struct LabUpCommand: ParsableCommand {
     }
     let sockets = folder.sockets
     var rows = [["NODE", "ADDRESS", "DOCKER_HOST"]]
-    let status = try? LabControlSocketClient(folder).get("/status")
-    for node in plan.nodes.prefix(20) {
-      let address = status?["nodes"].array?.first { $0["name"].string == node.name }?["address"].string
-      rows.append([node.name, address ?? node.address, sockets.dockerHost(forNode: node.name)])
+    for name in names.prefix(20) {
+      let address = machines.first { $0["name"].string == name }?["address"].string
+      let planned = plan.nodes.first { $0.name == name }?.address
+      rows.append([name, address ?? planned ?? "", sockets.dockerHost(forNode: name)])
     }
-    if !plan.nodes.isEmpty { CommandLineIO.printTable(rows) }
-    if plan.nodes.count > 20 {
-      CommandLineIO.printLine("… and \(plan.nodes.count - 20) more: \(CommandLineIO.program) ports\(lab.nameArgument)")
+    if !names.isEmpty { CommandLineIO.printTable(rows) }
+    if names.count > 20 {
+      CommandLineIO.printLine("… and \(names.count - 20) more: \(CommandLineIO.program) ports\(lab.nameArgument)")
     }
     CommandLineIO.printLine("")
     if let page = status?["dashboard"].string { CommandLineIO.printLine("Dashboard: \(page)") }

@@ -146,8 +146,10 @@ struct SimulatedConnection: Sendable {
   /// The end that opened the connection.
   let caller: SimulatedConnectionEnd
   /// The end that accepted the connection. It is nil until the connection is accepted. It stays nil for a connection to
-  /// one of the machine's own ports, where all data is discarded.
+  /// one of the machine's own ports, where only the Engine API answers.
   var answerer: SimulatedConnectionEnd?
+  /// What has arrived of a request to the Engine API.
+  var apiRequestReader: HTTPMessageReader?
   /// The container or machine that the last connection attempt was routed to. `path` is the route to it.
   var listener: ConnectionDestination?
   var path = NetworkPath()

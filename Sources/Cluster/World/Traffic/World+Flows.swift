@@ -186,7 +186,14 @@ extension World {
     if flow.isOffered, !fromCaller {
       return completeHandshakeWithRealContainer(id, connection: flow, reply: segment, from: end)
     }
-    if flow[fromCaller].isFinished { return }
+    queueSegment(segment, on: id, fromClientSide: fromCaller)
+  }
+
+  /// Appends a segment to one direction of a connection, unless its sender has closed that direction.
+  mutating func queueSegment(
+    _ segment: SimulatedTCPSegment, on id: SimulatedConnectionID, fromClientSide fromCaller: Bool
+  ) {
+    guard traffic.flows.read(id, { $0[fromCaller].isFinished }) == false else { return }
     traffic.flows.update(id) { flow in
       flow[fromCaller].waiting.append(segment)
       if case .bytes = segment {
@@ -216,8 +223,10 @@ extension World {
     if hasIdleTimedOut(flow) { return handleDataAfterIdleTimeout(id, connection: flow, fromClientSide: fromCaller) }
     guard isPathOpen(flow.path), !flow.isDead else { return scheduleRetransmission(on: id, fromClientSide: fromCaller) }
     guard let end = fromCaller ? flow.answerer : flow.caller else {
-      // A machine's own port discards all data.
-      return traffic.flows.update(id) { $0[fromCaller].waiting = [] } ?? ()
+      // A machine's own ports discard all data, except that of the Engine API.
+      traffic.flows.update(id) { $0.outbound.waiting = [] }
+      if leadsToEngineAPI(flow) { for segment in flow.outbound.waiting { receiveAtEngineAPI(segment, on: id) } }
+      return
     }
     var waiting = flow[fromCaller].waiting[...]
     // The IP and TCP headers take 52 bytes.

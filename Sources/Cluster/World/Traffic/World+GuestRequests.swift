@@ -13,6 +13,8 @@ struct SimulatedProgramAPIRequest: Sendable {
   let speaker: InFlightNetworkEvent.Recipient
   let socket: SocketID
   let streams: Bool
+  /// The TCP connection on which the request came as HTTP; nil if the program has asked the engine directly.
+  let connection: SimulatedConnectionID?
   /// The inputs in transit to the engine, oldest first.
   var inTransit: [SimulationInput]
   /// The status and headers of the engine's response; nil until they arrive. If the response is not streamed, its body
@@ -43,7 +45,7 @@ extension World {
   /// Sends a program's Engine API request to a node's engine. Without a node, the program's connection fails.
   mutating func sendProgramRequest(
     _ request: EngineRequest, toEngineOf host: HostID?, streamsResponse streams: Bool,
-    for sender: InFlightNetworkEvent.Recipient, on socket: SocketID
+    for sender: InFlightNetworkEvent.Recipient, on socket: SocketID, over connection: SimulatedConnectionID? = nil
   ) {
     guard let host else {
       return traffic.scheduleDelivery(
@@ -54,7 +56,7 @@ extension World {
     let input = SimulationInput.request(
       id, node: host, RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: .fixed))
     traffic.guestRequests[id] = SimulatedProgramAPIRequest(
-      speaker: sender, socket: socket, streams: streams, inTransit: [input])
+      speaker: sender, socket: socket, streams: streams, connection: connection, inTransit: [input])
     traffic.schedule.append((.guestInputArrives(id), now + World.socketTime))
   }
 
@@ -107,32 +109,33 @@ extension World {
     -> Bool
   {
     if traffic.guestRequests.isEmpty { return false }
-    func findRequest(on socket: SocketID) -> RequestID? {
-      traffic.guestRequests.first { $0.value.speaker == sender && $0.value.socket == socket }?.key
+    func forward(from socket: SocketID, _ input: (RequestID) -> SimulationInput) -> Bool {
+      let request = traffic.guestRequests.first { _, request in
+        request.speaker == sender && request.socket == socket && request.connection == nil
+      }
+      guard let id = request?.key else { return false }
+      queueAPIInput(input(id), of: id)
+      return true
     }
     switch action {
-    case .send(let socket, let bytes):
-      return tryQueueAPIInputFromProgram(for: findRequest(on: socket)) { .bytes($0, bytes) }
-    case .finish(let socket): return tryQueueAPIInputFromProgram(for: findRequest(on: socket)) { .closeWriting($0) }
-    case .close(let socket), .reset(let socket):
-      return tryQueueAPIInputFromProgram(for: findRequest(on: socket)) { .hangUp($0) }
+    case .send(let socket, let bytes): return forward(from: socket) { .bytes($0, bytes) }
+    case .finish(let socket): return forward(from: socket) { .closeWriting($0) }
+    case .close(let socket), .reset(let socket): return forward(from: socket) { .hangUp($0) }
     default: return false
     }
   }
 
-  private mutating func tryQueueAPIInputFromProgram(for id: RequestID?, makeInput input: (RequestID) -> SimulationInput)
-    -> Bool
-  {
-    guard let id else { return false }
-    traffic.guestRequests.update(id) { $0.inTransit.append(input(id)) }
+  /// Sends a further input of an open request to its engine.
+  mutating func queueAPIInput(_ input: SimulationInput, of id: RequestID) {
+    guard traffic.guestRequests.contains(id) else { return }
+    traffic.guestRequests.update(id) { $0.inTransit.append(input) }
     traffic.schedule.append((.guestInputArrives(id), now + World.socketTime))
-    return true
   }
 
   /// Disconnects the open Engine API requests of a program that has exited.
   mutating func disconnectAPIRequests(madeBy sender: InFlightNetworkEvent.Recipient) {
     for (id, guestRequest) in traffic.guestRequests where guestRequest.speaker == sender {
-      _ = tryQueueAPIInputFromProgram(for: id) { .hangUp($0) }
+      queueAPIInput(.hangUp(id), of: id)
     }
   }
 
@@ -150,6 +153,7 @@ extension World {
     let id = output.request
     guard let guestRequest = traffic.guestRequests[id] else { return }
     if output.isLast { traffic.guestRequests[id] = nil }
+    if let connection = guestRequest.connection { return writeEngineResponse(output, to: connection) }
     if guestRequest.streams { return streamResponseToProgram(for: guestRequest, part: output) }
     switch output {
     case .answer(_, var response, let bytes):

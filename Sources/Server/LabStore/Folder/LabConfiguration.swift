@@ -79,9 +79,16 @@ public struct LabConfiguration: Sendable, Equatable {
   /// How many of the nodes join as workers.
   public var workers: Int { isBare ? 0 : nodes.count - managers }
 
+  /// Returns a short description of a running lab that has this many machines, including those that its laptop made.
+  public func summary(machineCount: Int) -> String {
+    guard nodes.isEmpty else { return summary }
+    if machineCount == 0 { return "only the laptop" }
+    return machineCount == 1 ? "the laptop and 1 machine" : "the laptop and \(machineCount) machines"
+  }
+
   /// A short description, such as `1 manager and 3 workers`.
   public var summary: String {
-    if nodes.isEmpty { return "only the laptop" }
+    if nodes.isEmpty { return "the laptop's machines" }
     if isBare { return nodes.count == 1 ? "1 bare node" : "\(nodes.count) bare nodes" }
     let leading = managers == 1 ? "1 manager" : "\(managers) managers"
     return "\(leading) and \(workers == 1 ? "1 worker" : "\(workers) workers")"
