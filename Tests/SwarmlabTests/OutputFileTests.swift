@@ -28,6 +28,18 @@ import Testing
     #expect(found == ["mine", "-rw-r-----", "first", "1", "-rw-------", "mine", "mine", "-rw-r-----", "mine"])
   }
 
+  @Test("an experiment refuses a report that it may not write before it runs", .enabled(if: Command.has("setpriv")))
+  func unwritableReport() throws {
+    let result = try Command().script(
+      Self.experiment + """
+        mkdir locked; chmod 555 locked; chmod 644 stack.yml
+        as_user() { if [ "$(id -u)" = 0 ]; then setpriv --bounding-set -dac_override "$@"; else "$@"; fi; }
+        as_user swarmlab experiment -c stack.yml --seeds 1 --junit locked/out.xml || echo $?
+        """)
+    #expect(result.lines == ["2"])
+    #expect(result.error.contains("cannot write locked/out.xml: permission denied"))
+  }
+
   @Test("docker writes through a link that is named as its output, but not through one inside a copy's destination")
   func links() throws {
     let found = try Command().script(

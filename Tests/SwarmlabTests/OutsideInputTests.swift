@@ -43,4 +43,17 @@ import Testing
       """)
     #expect(result.lines == ["one", "one", "1000", "1000", "refused"])
   }
+
+  @Test("build and cp leave out the sockets and pipes in a folder")
+  func specialFiles() throws {
+    let result = try Command().script(
+      """
+      swarmlab up --workers 0 --speed 10 >&2
+      mkdir -p c/sub; cd c; echo one >sub/a; mkfifo pipe sub/pipe; ln "$(find "$XDG_RUNTIME_DIR" -type s | head -n 1)" socket
+      printf 'FROM alpine\\nCOPY . /x/' >Dockerfile
+      { docker build -t t .; docker run -d --name box t sleep 9999; docker cp sub box:/y; } >&2
+      docker exec box find /x /y | sort | xargs
+      """)
+    #expect(result.lines == ["/x /x/Dockerfile /x/sub /x/sub/a /y /y/a"])
+  }
 }

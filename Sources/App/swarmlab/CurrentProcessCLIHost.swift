@@ -86,6 +86,14 @@ final class CurrentProcessCLIHost: CLIHost {
     return stat(path, &facts) == 0 && facts.st_mode & S_IFMT == S_IFDIR
   }
 
+  func isSpecialFile(_ path: String) -> Bool { CommandOutputFile(path: path).isSpecial }
+
+  func obstacleToWriting(_ path: String) -> String? {
+    if CommandOutputFile(path: path).isStream { return nil }
+    let isAllowed = access(FileIdentity(at: path) == nil ? Files.parentFolder(of: path) : path, W_OK) == 0
+    return isAllowed ? nil : LabError.systemMessage(of: errno)
+  }
+
   func listDirectory(_ folder: String) -> [String] { Files.allEntryNames(in: folder).sorted() }
 
   func resolvingSymlinks(_ path: String) -> String { Files.resolvingSymlinks(path) }

@@ -33,6 +33,10 @@ public protocol CLIHost: AnyObject {
   func fileExists(_ path: String) -> Bool
   /// Returns whether `path` is a directory or a symbolic link to one.
   func isFolder(_ path: String) -> Bool
+  /// Returns whether the path leads to a socket, a named pipe or a device.
+  func isSpecialFile(_ path: String) -> Bool
+  /// Returns why the user may not write or create this file; nil if nothing is known to prevent it.
+  func obstacleToWriting(_ path: String) -> String?
   /// Removes a file, or a directory with its contents. A `CLIHost` that cannot delete files empties them instead.
   func remove(_ path: String) throws(HostFileError)
   /// Whether a notice from outside the command has been printed on the terminal. If so, progress bars continue below
@@ -82,6 +86,12 @@ extension CLIHost {
   /// Always returns nil. This default implementation is for hosts that do not distinguish symbolic links from their
   /// targets.
   public func linkTarget(_ path: String) -> String? { nil }
+
+  /// Always returns false. This default suits hosts whose files are in memory.
+  public func isSpecialFile(_ path: String) -> Bool { false }
+
+  /// Always returns nil. This default suits hosts whose files are in memory.
+  public func obstacleToWriting(_ path: String) -> String? { nil }
 
   /// Checks the file after reading it. This default implementation is for hosts whose files are in memory.
   public func readFile(_ path: String, as kind: InputKind) throws(HostFileError) -> [UInt8] {

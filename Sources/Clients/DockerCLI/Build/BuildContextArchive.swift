@@ -84,7 +84,8 @@ extension TarArchive {
       return
     }
     guard host.isFolder(full) else {
-      if !isOut { try addLocalPath(full, as: path, from: host) }
+      // Docker leaves out sockets too. A lab's file systems have no pipes or devices.
+      if !isOut, !host.isSpecialFile(full) { try addLocalPath(full, as: path, from: host) }
       return
     }
     // `!` patterns may re-include files below an ignored directory.

@@ -220,7 +220,7 @@ extension TarArchive {
   package mutating func addLocalPath(_ path: String, as name: String, from host: any CLIHost) throws(CLIError) {
     if host.isFolder(path) {
       add(Item(path: name, kind: .directory, mode: host.fileMode(path) ?? 0o755))
-      for child in host.listDirectory(path) {
+      for child in host.listDirectory(path) where !host.isSpecialFile(path + "/" + child) {
         try addLocalPath(path + "/" + child, as: name == "." ? child : name + "/" + child, from: host)
       }
       return

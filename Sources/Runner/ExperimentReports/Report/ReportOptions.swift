@@ -32,11 +32,16 @@ package struct ReportOptions: ParsableArguments {
     if json, format != nil { throw ValidationError("Give --json or --format, not both.") }
   }
 
-  /// Throws if the path of a report, or `otherPath`, cannot be that of a file.
+  /// Throws if a report, or the file at `otherPath`, cannot be written. A long run would otherwise be lost.
   package func checkPaths(and otherPath: String? = nil, in host: any CLIHost) throws(ExperimentError) {
-    for path in paths + [otherPath].compactMap({ $0 })
-    where host.isFolder(host.absolutePath(path)) || !host.isFolder(parentFolder(host.absolutePath(path))) {
-      throw .badInput("\(path) cannot be written: name a file in a folder that exists.")
+    for path in paths + [otherPath].compactMap({ $0 }) {
+      let absolute = host.absolutePath(path)
+      if host.isFolder(absolute) || !host.isFolder(parentFolder(absolute)) {
+        throw .badInput("\(path) cannot be written: name a file in a folder that exists.")
+      }
+      if let obstacle = host.obstacleToWriting(absolute) {
+        throw .cannotTell("cannot write \(path): \(obstacle). Name another file, or run as the folder's owner.")
+      }
     }
   }
 
