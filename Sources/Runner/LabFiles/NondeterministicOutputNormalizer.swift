@@ -49,11 +49,7 @@ enum NondeterministicOutputNormalizer {
     for beginning in ["round-trip min/avg/max = ", "rtt min/avg/max/mdev = "] where line.hasPrefix(beginning) {
       return beginning + "<durations>"
     }
-    if let start = line.firstRange(of: " after "), let end = line.firstRange(of: " ms: "),
-      start.upperBound < end.lowerBound
-    {
-      return line[..<start.upperBound] + "<n>" + line[end.lowerBound...]
-    }
+    if line.includes(" ms: ") { return line.replacing(#/ after \d+ ms: /#, with: " after <n> ms: ") }
     // `19: eth0@if20: <BROADCAST…`
     if let name = line.firstRange(of: ": eth"), let at = line.firstRange(of: "@if"),
       Int(line[..<name.lowerBound]) != nil
