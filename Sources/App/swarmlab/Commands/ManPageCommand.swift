@@ -16,25 +16,7 @@ struct ManPageCommand: ParsableCommand {
   func run() throws { CommandLineIO.printLine((markdown ? markdownLines : roffLines).joined(separator: "\n")) }
 
   private var markdownLines: [String] {
-    var sections = collectCommandHelpSections()
-    let shared = sharedOptions(in: sections.map(\.help))
-    for option in shared {
-      let isEverywhere = sections.allSatisfy { $0.help.contains(option) }
-      let name = option.prefix { $0 != "\n" }.split(separator: "  ")[0]
-      for index in sections.indices { sections[index].help.replace(option, with: isEverywhere ? "" : "  \(name)\n") }
-    }
-    sections.append(("Shared options", shared.joined()))
-    let note = "An option without a description is a [shared option](#shared-options). Every command has `--help`."
-    return ["# Commands", "", "Generated from the parser by `make docs`.", note, "", "Exit status: " + Self.exitStatus]
-      + sections.flatMap {
-        ["", "## \($0.title)", "", "```text", $0.help.replacing("\nOPTIONS:\n\n", with: "") + "```"]
-      }
-  }
-
-  /// Returns the options, with their descriptions, that more than three commands have in the same words.
-  private func sharedOptions(in helpTexts: [String]) -> [String] {
-    let options = helpTexts.flatMap { $0.matches(of: /(?m)^  -.*\n(?: {26}.*\n)*/).map { String($0.output) } }
-    return Dictionary(grouping: options, by: \.self).filter { $0.value.count > 3 }.keys.sorted()
+    CommandReference(sections: collectCommandHelpSections(), exitStatus: Self.exitStatus).lines
   }
 
   private var roffLines: [String] {
