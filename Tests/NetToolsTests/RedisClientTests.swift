@@ -74,6 +74,10 @@ import Testing
       outcome.sent == "*2\r\n$4\r\nAUTH\r\n$2\r\npw\r\n*2\r\n$6\r\nSELECT\r\n$1\r\n2\r\n*1\r\n$4\r\nPING\r\n")
   }
 
+  @Test func tooManyRepetitionsAreRefused() {
+    #expect(network.run("redis-cli -h cache -r 9999999999 PING").text.contains("-r above 1000000"))
+  }
+
   @Test func aCommandIsRepeatedAtItsInterval() {
     let outcome = network.run("redis-cli -h cache -r 3 -i 0.5 INCR a")
     #expect(outcome.text == "1\n1\n1\n")

@@ -22,7 +22,7 @@ struct RedisCLI: SimulatedNetworkProgram {
 
   /// The Redis commands that are waiting to be sent. The `AUTH` and `SELECT` commands for the options `-a` and `-n`
   /// come first. Their replies are not printed, and `greetings` counts them.
-  private var queue: [[[UInt8]]] = []
+  private var queue: ArraySlice<[[UInt8]]> = []
   private var greetings = 0
   private var isWaiting = false
   private var isListening = false
@@ -36,6 +36,8 @@ struct RedisCLI: SimulatedNetworkProgram {
   private var database = 0
   /// The time of the next repetition, with `-i`.
   private var wakeTime: Instant?
+
+  private static let maxRepeatCount: Int = 1_000_000
 
   private static let syntax: ToolSyntax = ToolSyntax(
     "h= p= a|pass= n# r# i= u= x c 2 e raw no-raw user= no-auth-warning version",
@@ -67,9 +69,14 @@ struct RedisCLI: SimulatedNetworkProgram {
     isInteractive = options.operands.isEmpty
     isShown = options.hasOption("no-raw") || (isTerminal && !options.hasOption("raw"))
     if !isInteractive {
-      // The repeat count is capped, because every reply is a simulation event.
-      let times = min(max(1, Int(options["r"] ?? "1") ?? 1), 1_000_000)
-      queue = Array(repeating: options.operands.map { Array($0.utf8) }, count: times)
+      // Every reply is a simulation event, so even the endless repetition of a negative count ends.
+      let count = Int(options["r"] ?? "1") ?? 1
+      if count > Self.maxRepeatCount {
+        throw ToolUsageError(
+          tool: "redis-cli", notModelled: "-r above \(Self.maxRepeatCount)", remedy: "give a lower count")
+      }
+      let times = count < 0 ? Self.maxRepeatCount : max(1, count)
+      queue = ArraySlice(repeating: options.operands.map { Array($0.utf8) }, count: times)
     }
   }
 
@@ -138,7 +145,7 @@ struct RedisCLI: SimulatedNetworkProgram {
       database = Int(number) ?? 0
     }
     greetings = first.count
-    queue = first.map { $0.map { Array($0.utf8) } } + queue
+    queue.insert(contentsOf: first.map { $0.map { Array($0.utf8) } }, at: queue.startIndex)
   }
 
   private mutating func connect(into out: inout Outbox<NetworkProgramAction>) {
