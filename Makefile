@@ -116,9 +116,9 @@ golden:  ## rewrite the expected texts of the tests; read the difference before 
 	@UPDATE_GOLDEN=1 sh scripts/unit
 	@git --no-pager diff --stat -- Tests
 
-bench: build  ## measure, and write docs/internals/benchmarks.md; ARGS=simulation needs valgrind, ARGS=served python3, wrk, nginx, haproxy, docker.io and busybox-static
+bench: build  ## print the figures for docs/internals/benchmarks.md; ARGS=simulation needs valgrind, ARGS=served python3, wrk, nginx, haproxy, docker.io and busybox-static
 	@sh scripts/build bench
-	@$(OPTIMISED)-bench $(ARGS) --write docs/internals/benchmarks.md
+	@$(OPTIMISED)-bench $(ARGS)
 
 bench-build:  ## time the first build, `make test` and `make build` in fresh clones
 	@bash scripts/bench-build

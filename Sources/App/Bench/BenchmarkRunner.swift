@@ -1,7 +1,6 @@
-import OSSupport
 import SimBase
 
-/// Runs the benchmarks and writes their result tables. All figures of a table come from one run on one machine.
+/// Runs the benchmarks and prints their result tables. All figures of a table come from one run on one machine.
 enum BenchmarkRunner {
   /// A benchmark: its command-line name, its row in the result table, and the closure that measures it.
   struct Benchmark {
@@ -51,20 +50,16 @@ enum BenchmarkRunner {
   }
 
   /// Runs the benchmarks selected by key or table name, each in its own process so that heaps do not interfere.
-  static func runBenchmarks(only keys: [String], writingTo file: String?) throws {
+  static func runBenchmarks(only keys: [String]) throws {
     let tables = [("simulation", Benchmarks.simulation), ("served", Benchmarks.served)]
     if keys.count == 1, let row = tables.flatMap(\.1).first(where: { $0.key == keys[0] }) {
       let figure = row.unit.formatValue(try row.measure())
       return print("\(BenchmarkClock.sections) \(figure)")
     }
     for (name, rows) in tables {
-      let chosen = rows.filter { keys.isEmpty || keys.contains(name) || keys.contains($0.key) }
-      let lines = try chosen.map { row in
-        let line = try measureAndFormatTableRow(of: row, countsInstructions: name == "simulation")
-        print(line)
-        return line
+      for row in rows where keys.isEmpty || keys.contains(name) || keys.contains(row.key) {
+        print(try measureAndFormatTableRow(of: row, countsInstructions: name == "simulation"))
       }
-      if let file, chosen.count == rows.count { try replaceTableRows(with: lines, tableName: name, inFile: file) }
     }
   }
 
@@ -96,18 +91,6 @@ enum BenchmarkRunner {
     try Benchmarks.readMeasurement(
       printedBy:
         "valgrind --tool=callgrind --callgrind-out-file=/dev/null \(command) 2>&1 | sed -n 's/.*Collected : //p'")
-  }
-
-  /// Replaces the rows of the Markdown table that follows the comment `<!-- NAME -->` in the file at `path`.
-  private static func replaceTableRows(with rows: [String], tableName name: String, inFile path: String) throws {
-    var lines = String(decoding: try Files.read(path), as: UTF8.self).split(
-      separator: "\n", omittingEmptySubsequences: false
-    ).map(String.init)
-    guard let first = lines.firstIndex(of: "<!-- \(name) -->").map({ $0 + 3 }) else {
-      throw BenchmarkError(description: "\(path) has no table '\(name)'")
-    }
-    lines.replaceSubrange(first..<first + lines[first...].prefix { $0.hasPrefix("|") }.count, with: rows)
-    try Files.write(Array(lines.joined(separator: "\n").utf8), to: path, mode: 0o666)
   }
 }
 

@@ -13,7 +13,7 @@ import World
 
 /// Benchmarks and determinism checks for swarmlab's developers; not part of the product.
 ///
-/// - `swarmlab-bench [ROW… | simulation | served] [--write FILE]`: measure, and write each fully measured table;
+/// - `swarmlab-bench [ROW… | simulation | served]`: measure, and print a table row for each;
 /// - `swarmlab-bench history N`: hashes of the standard history, a line per seed;
 /// - `swarmlab-bench events SEED`: that history, a line per event;
 /// - `swarmlab-bench storm FROM TO`: run storms, and print the reports of those that fail;
@@ -21,7 +21,7 @@ import World
 /// - `swarmlab-bench shrink SEED`: the report of the smallest part of a storm that still fails.
 @main struct BenchmarkTool {
   static func main() {
-    var arguments = Array(CommandLine.arguments.dropFirst())
+    let arguments = Array(CommandLine.arguments.dropFirst())
     do {
       switch arguments.first {
       case "history": try printSimulationTraceHashes(seedCount: UInt64(arguments.dropFirst().first ?? "") ?? 50)
@@ -34,13 +34,7 @@ import World
         let numbers = arguments[1...3].map { Int($0) ?? 0 }
         try Fuzzer(seed: UInt64(numbers[0])).runCases(numbers[1]..<numbers[2], recordingInputAt: arguments[4])
       case "shrink": try printSmallestFailingFaultRun(seed: UInt64(arguments.dropFirst().first ?? "") ?? 1)
-      default:
-        var file: String?
-        if let index = arguments.firstIndex(of: "--write"), index + 1 < arguments.count {
-          file = arguments[index + 1]
-          arguments.removeSubrange(index...index + 1)
-        }
-        try BenchmarkRunner.runBenchmarks(only: arguments, writingTo: file)
+      default: try BenchmarkRunner.runBenchmarks(only: arguments)
       }
     } catch {
       print("swarmlab-bench: \(error)")
