@@ -45,6 +45,17 @@ import Testing
     #expect(runner.status == 137 && runner.out.isEmpty)
   }
 
+  @Test(
+    "an array counts as memory",
+    arguments: [
+      #"a=(x); while :; do a+=("${a[@]}"); done"#, "yes | mapfile a", "x=$(seq 999); while :; do a[i++]=$x; done",
+    ])
+  func largeArray(script: String) {
+    let runner = BoundsTests.runner(script, memory: 1 << 17, isBash: true)
+    runner.advance(by: .seconds(20))
+    #expect(runner.status == 137)
+  }
+
   @Test("a brace expansion too large for memory kills the shell before it is expanded")
   func braces() {
     for script in ["echo {1..1000000000}", "echo {a,b}{1..99999}{1..99999}", "for i in {1..1000000000}; do :; done"] {

@@ -5,6 +5,7 @@ extension ShellProcess {
   public var restoringScript: String {
     guard let main = tasks[configuration.processID] else { return "" }
     var lines = main.variables.all.map { "\($0.name)=\(shellQuoted($0.value))" }
+    lines += main.variables.arrays.map { $0.array.declaration(named: $0.name) }
     lines += main.variables.environment.keys.map { "export \($0)" }
     lines += main.variables.readOnlyNames.map { "readonly \($0)" }
     lines += main.functions.map { $0.value.source }

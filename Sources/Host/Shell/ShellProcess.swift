@@ -29,7 +29,7 @@ public struct ShellProcess: Sendable {
     public var isFirstProcess: Bool
     /// Whether the shell keeps its state after a script ends, so that it can run another. See `loadScript(_:)`.
     public var isSession: Bool
-    /// Whether the shell acts as bash, which enables brace expansion such as `{1..3}`.
+    /// Whether the shell acts as bash, which enables brace expansion and arrays.
     public var isBash: Bool
     /// Whether the shell is interactive and prints prompts.
     public var isTerminal: Bool
@@ -125,7 +125,7 @@ public struct ShellProcess: Sendable {
   /// Creates a shell that will run a script.
   public init(script: String, arguments: [String] = [], name: String = "sh", _ configuration: Configuration = .init()) {
     self.init(name: name, title: "\(name) -c \(script)", configuration)
-    let (commands, error) = ShellParser.parseScript(script)
+    let (commands, error) = ShellParser.parseScript(script, isBash: configuration.isBash, firstLine: 1)
     updateMainTask { main in
       main.positional = arguments
       main.frames = [.script(commands, next: 0, error: error)]
@@ -163,7 +163,7 @@ public struct ShellProcess: Sendable {
   /// script must have ended; the next `step` starts the new script.
   public mutating func loadScript(_ script: String) {
     precondition(configuration.isSession, "only a session takes another script")
-    let (commands, error) = ShellParser.parseScript(script)
+    let (commands, error) = ShellParser.parseScript(script, isBash: configuration.isBash, firstLine: 1)
     exitStatus = nil
     updateMainTask { main in
       main.wait = nil
@@ -225,9 +225,10 @@ struct ShellExecutionContext {
   var out: Outbox<ShellAction>
 
   /// Parses a script, charges the parsing cost to the work budget, and returns the stack frame that runs the script.
-  mutating func parseScriptIntoFrame(_ script: String) -> ShellStackFrame {
+  mutating func parseScriptIntoFrame(_ script: String, options: ShellOptions, firstLine: Int? = nil) -> ShellStackFrame
+  {
     work += script.utf8.count * ShellCPUBudget.perParsedByte
-    let (commands, error) = ShellParser.parseScript(script)
+    let (commands, error) = ShellParser.parseScript(script, isBash: options.isBash, firstLine: firstLine)
     return .script(commands, next: 0, error: error)
   }
 }

@@ -74,7 +74,7 @@ struct ArithmeticEvaluator {
         let value =
           sign == "="
           ? right : try applyOperator(String(sign.dropLast()), left: try evaluateVariable(named: name), right: right)
-        assignVariable(name, value: value)
+        try assignVariable(name, value: value)
         return value
       }
     }
@@ -172,7 +172,7 @@ struct ArithmeticEvaluator {
         break
       }
       let value = try evaluateVariable(named: name) &+ (sign == "++" ? 1 : -1)
-      assignVariable(name, value: value)
+      try assignVariable(name, value: value)
       return value
     }
     if consumeIfPresent("!") { return try evaluateUnary() == 0 ? 1 : 0 }
@@ -188,7 +188,7 @@ struct ArithmeticEvaluator {
       let value = try evaluateVariable(named: name)
       for sign in ["++", "--"] where isAtOperator(sign) {
         at += 2
-        assignVariable(name, value: value &+ (sign == "++" ? 1 : -1))
+        try assignVariable(name, value: value &+ (sign == "++" ? 1 : -1))
       }
       return value
     }
@@ -213,15 +213,32 @@ struct ArithmeticEvaluator {
   }
 
   private mutating func evaluateVariable(named name: String) throws(EvaluationError) -> Int64 {
-    let text = variables[name]?.trimmed() ?? ""
+    let value =
+      if let (arrayName, key) = try element(referencedBy: name) { variables.array(named: arrayName)[key] } else {
+        variables[name]
+      }
+    let text = value?.trimmed() ?? ""
     if text.isEmpty { return 0 }
     if let value = Int64(text) { return value }
     return try ArithmeticEvaluator.evaluate(
       text, variables: &variables, depth: depth, expressionsLeft: &expressionsLeft)
   }
 
-  private mutating func assignVariable(_ name: String, value: Int64) {
-    if !isSkipping { variables.set(name, to: String(value)) }
+  private mutating func assignVariable(_ name: String, value: Int64) throws(EvaluationError) {
+    if isSkipping { return }
+    guard let (arrayName, key) = try element(referencedBy: name) else { return variables.set(name, to: String(value)) }
+    var array = variables.array(named: arrayName)
+    array[key] = String(value)
+    variables.setArray(arrayName, to: array)
+  }
+
+  /// Resolves `name[subscript]`. Returns nil for the name of an ordinary variable.
+  private mutating func element(referencedBy text: String) throws(EvaluationError) -> (String, ShellArray.Key)? {
+    guard let (name, subscriptText) = ShellArray.splitReference(text) else { return nil }
+    let array = variables.array(named: name)
+    if array.isAssociative { return (name, .name(subscriptText)) }
+    let index = try Self.evaluate(subscriptText, variables: &variables, depth: depth, expressionsLeft: &expressionsLeft)
+    return (name, array.key(ofIndex: index))
   }
 
   private func isAtOperator(_ symbol: String) -> Bool { bytes[at...].starts(with: symbol.utf8) }
@@ -237,6 +254,7 @@ struct ArithmeticEvaluator {
     guard at < bytes.count, canStartVariableName(bytes[at]) else { return nil }
     let start = at
     while at < bytes.count, isVariableNameByte(bytes[at]) { at += 1 }
+    if isAtOperator("["), let end = bytes[at...].firstIndex(of: UInt8(ascii: "]")) { at = end + 1 }
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 

@@ -8,6 +8,7 @@ enum ShellBuiltin: String, CaseIterable, Sendable {
   case dot = "."
   case source, wait, trap, type, command, kill, getopts, `let`, umask, alias, unalias, hash, times, jobs, ulimit,
     builtin, exec, shopt
+  case declare, typeset, mapfile, readarray, pushd, popd
   case nohup, time, timeout, sh, ash, bash, busybox, which
 
   /// The options and operands of the builtin; nil if it takes arbitrary words, or checks them itself.
@@ -20,10 +21,13 @@ enum ShellBuiltin: String, CaseIterable, Sendable {
     case .type: ToolSyntax("p|P", ignored: "a", notModelled: "f t")
     case .which: ToolSyntax(ignored: "a|all skip-alias skip-functions skip-dot skip-tilde")
     case .hash: ToolSyntax(ignored: "r d l", notModelled: "p t")
-    // The shell has no arrays, so any use of one fails by itself.
-    case .local: ToolSyntax("r x i", ignored: "a A", notModelled: "f F g I l n p t u")
+    case .local: ToolSyntax("r x i a A", notModelled: "f F g I l n p t u")
+    case .declare, .typeset: ToolSyntax("r x i a A g f F", notModelled: "I l n p t u")
+    case .mapfile, .readarray: ToolSyntax("t u#", notModelled: "c C d n O s", maxOperands: 1)
+    case .pushd: ToolSyntax(notModelled: "n", maxOperands: 1)
+    case .popd: ToolSyntax(notModelled: "n", maxOperands: 0)
     case .jobs: ToolSyntax("p l", ignored: "r", notModelled: "n s x", maxOperands: 0)
-    case .read: ToolSyntax("r s p= t= n# u#", ignored: "e", notModelled: "a d i N")
+    case .read: ToolSyntax("r s a= p= t= n# u#", ignored: "e", notModelled: "d i N")
     case .shopt: ToolSyntax("s u q o", notModelled: "p")
     case .timeout:
       ToolSyntax(
@@ -42,6 +46,9 @@ enum ShellBuiltin: String, CaseIterable, Sendable {
     default: nil
     }
   }
+
+  /// Whether busybox `ash` and `dash` lack the builtin.
+  var isOnlyInBash: Bool { [.declare, .typeset, .mapfile, .readarray, .pushd, .popd].contains(self) }
 
   /// Whether the builtin also exists as a program under `/bin`.
   var isAlsoAFile: Bool {

@@ -14,6 +14,11 @@ struct ShellOptions: Sendable {
   var expandsAliases: Bool = true
   var dropsUnmatchedGlobs: Bool = false
   var globsHiddenFiles: Bool = false
+  /// Whether the ERR trap applies in functions, as after `set -E`.
+  var inheritsErrorTrap: Bool = false
+
+  /// Whether the shell acts as bash.
+  var isBash: Bool { expandsBraces }
 
   private static let namesByLetter: [Character: String] = [
     "a": "allexport", "b": "notify", "e": "errexit", "f": "noglob", "h": "hashall", "k": "keyword", "m": "monitor",
@@ -23,7 +28,7 @@ struct ShellOptions: Sendable {
 
   /// The options of `set -o` that concern echoing, line editing, job control, caches, and traps that this shell lacks.
   private static let ignoredSetOptions: [String] = [
-    "emacs", "errtrace", "functrace", "hashall", "histexpand", "history", "ignoreeof", "interactive-comments",
+    "emacs", "functrace", "hashall", "histexpand", "history", "ignoreeof", "interactive-comments",
     "monitor", "nolog", "notify", "posix", "privileged", "verbose", "vi",
   ]
 
@@ -72,6 +77,7 @@ struct ShellOptions: Sendable {
     case "allexport": exportsAssignments = isOn
     case "braceexpand": expandsBraces = isOn
     case "errexit": exitsOnError = isOn
+    case "errtrace": inheritsErrorTrap = isOn
     case "noclobber": keepsExistingFiles = isOn
     case "noglob": isGlobbing = !isOn
     case "nounset": failsOnUnset = isOn

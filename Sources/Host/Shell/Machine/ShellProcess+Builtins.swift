@@ -49,11 +49,14 @@ extension ShellProcess {
     case .export, .readonly:
       status = runExportOrReadonlyReturningStatus(builtin, arguments: arguments, task: &task, context: &context)
     case .local: declareLocal(options, task: &task)
+    case .declare, .typeset: status = runDeclare(options, task: &task, context: &context)
+    case .pushd, .popd: status = runDirectoryStackBuiltin(builtin, options, task: &task, context: &context)
+    case .mapfile, .readarray: return beginMapfile(options, task: &task)
     case .unset: runUnset(options, task: &task)
     case .read: return beginReadBuiltin(options, task: &task, context: &context)
     case .eval:
       task.status = 0
-      task.frames.append(context.parseScriptIntoFrame(arguments.joined(separator: " ")))
+      task.frames.append(context.parseScriptIntoFrame(arguments.joined(separator: " "), options: task.options))
       return
     case .dot, .source: return runSource(arguments, task: &task, context: &context)
     case .wait: return runWait(arguments, task: &task, context: &context)
@@ -138,7 +141,7 @@ extension ShellProcess {
     return 0
   }
 
-  private mutating func runCdReturningExitStatus(
+  mutating func runCdReturningExitStatus(
     _ options: ParsedToolArguments, task: inout ShellTask, context: inout ShellExecutionContext
   ) -> Int {
     var target = options.operands.first ?? task.variables["HOME"] ?? "/"
@@ -170,7 +173,8 @@ extension ShellProcess {
       }
     }
     unwindStackFrames(&task, toCount: end ?? 0)
-    if end == nil { exitTask(&task, context: &context) }
+    if end == nil { return exitTask(&task, context: &context) }
+    recordCommandExitStatus(&task, exitStatus: task.status, context: &context)
   }
 
   private mutating func runLoopControl(_ builtin: ShellBuiltin, arguments: [String], task: inout ShellTask) {

@@ -9,12 +9,19 @@ extension ShellProcess {
     let name = arguments[0]
     task.title = arguments.joined(separator: " ")
     if !skippingFunctions, let function = task.functions[name] {
+      if task.options.isBash { task.setTemporarily("FUNCNAME", to: name) }
       task.frames += [.call(positional: task.positional, locals: []), .begin(function.body)]
       task.positional = Array(arguments.dropFirst())
       return
     }
-    if let builtin = ShellBuiltin(rawValue: name) {
+    if let builtin = ShellBuiltin(rawValue: name), task.options.isBash || !builtin.isOnlyInBash {
       return runBuiltin(builtin, arguments: arguments, task: &task, context: &context)
+    }
+    if task.options.isBash {
+      recordRegexMatch(of: arguments, task: &task)
+      if let script = scriptForAssigningPrintf(arguments) {
+        return task.frames.append(context.parseScriptIntoFrame(script, options: task.options))
+      }
     }
     if name.contains("/") { return runCommandAtPath(arguments, task: &task, context: &context) }
     if !configuration.programs.contains(name) {
@@ -143,13 +150,15 @@ extension ShellProcess {
     }
     if onlyChecksSyntax {
       guard let script else { return refuseArguments("-n needs a file or -c", task: &task, context: &context) }
-      guard case .script(_, _, let error?) = context.parseScriptIntoFrame(script) else {
+      guard case .script(_, _, let error?) = context.parseScriptIntoFrame(script, options: options) else {
         return recordCommandExitStatus(&task, exitStatus: 0, context: &context)
       }
       return refuseArguments("syntax error: \(error.message)", task: &task, context: &context)
     }
     if script == nil, configuration.hasTerminal || configuration.isTerminal { options.expandsAliases = true }
-    startNewShell(script, name: name, arguments: Array(rest), options: options, task: &task, context: &context)
+    startNewShell(
+      script, name: name, isFile: script != nil && !takesScript, arguments: Array(rest), options: options, task: &task,
+      context: &context)
   }
 
   private mutating func runScript(
@@ -158,16 +167,19 @@ extension ShellProcess {
     var options = ShellOptions()
     options.expandsBraces = script.hasPrefix("#!") && script.prefix { $0 != "\n" }.hasSuffix("bash")
     options.expandsAliases = !options.expandsBraces
-    startNewShell(script, name: name, arguments: arguments, options: options, task: &task, context: &context)
+    startNewShell(
+      script, name: name, isFile: true, arguments: arguments, options: options, task: &task, context: &context)
   }
 
   /// Starts a new shell. The new shell replaces the current task if that task has nothing else to run, and otherwise
   /// runs in a child task.
   private mutating func startNewShell(
-    _ script: String?, name: String, arguments: [String], options: ShellOptions, task: inout ShellTask,
+    _ script: String?, name: String, isFile: Bool, arguments: [String], options: ShellOptions, task: inout ShellTask,
     context: inout ShellExecutionContext
   ) {
-    let frame = script.map { context.parseScriptIntoFrame($0) } ?? .interactive(pending: "", hasPrompted: false)
+    let frame =
+      script.map { context.parseScriptIntoFrame($0, options: options, firstLine: 1) }
+      ?? .interactive(pending: "", hasPrompted: false)
     func initializeShell(_ shell: inout ShellTask) {
       shell.shellID = shell.processID
       shell.name = name
@@ -176,6 +188,9 @@ extension ShellProcess {
       shell.functions = SortedMap()
       shell.variables = ShellVariables(exported: shell.variables.environment)
       shell.variables.exportsAssignments = options.exportsAssignments
+      if options.isBash, isFile { shell.variables.set("BASH_SOURCE", to: name) }
+      shell.secondsCountedUntil = nil
+      shell.directoryStack = []
       shell.aliases = [:]
       shell.startedInCondition = false
     }
@@ -311,6 +326,7 @@ extension ShellProcess {
     switch redirection.kind {
     case .here: return openFiles.openHereDocumentReturningID(Array(redirection.target.utf8))
     case .hereString: return openFiles.openHereDocumentReturningID(Array((redirection.target + "\n").utf8))
+    case .commandOutput: return openFiles.openHereDocumentReturningID(Array(redirection.target.utf8.dropLast()))
     case .duplicate:
       if redirection.target == "-" { return nil }
       guard let number = Int(redirection.target) else {

@@ -73,7 +73,11 @@ extension ShellProcess {
     case .leave:
       unwindStackFrames(&task, toCount: 0)
       exitTask(&task, context: &context)
-    case .call, .sourced, .restoreDescriptors, .restoreVariables: restoreStateSavedInFrame(frame, task: &task)
+    case .call:
+      restoreStateSavedInFrame(frame, task: &task)
+      recordCommandExitStatus(&task, exitStatus: task.status, context: &context)
+    case .sourced, .restoreDescriptors, .restoreVariables: restoreStateSavedInFrame(frame, task: &task)
+    case .errorTrap: break
     }
   }
 
@@ -87,6 +91,7 @@ extension ShellProcess {
     switch command {
     case .simple(let simple):
       task.substitutionStatus = nil
+      if let line = simple.lineNumber { task.lineNumber = line }
       task.frames.append(.expand(PendingWordExpansion(purpose: .simple(simple))))
     case .pipeline(let stages, let isNegated):
       if isNegated { task.frames.append(.negate) }
@@ -133,7 +138,7 @@ extension ShellProcess {
       return beginCommand(parsed, task: &task, context: &context)
     }
     do throws(ShellSyntaxError) {
-      let line = try ShellParser.parseLine(source, aliases: task.aliases)
+      let line = try ShellParser.parseLine(source, aliases: task.aliases, isBash: task.options.isBash)
       context.work += line.parsedByteCount * ShellCPUBudget.perParsedByte
       beginCommand(line.command, task: &task, context: &context)
     } catch {
@@ -183,6 +188,7 @@ extension ShellProcess {
     let statuses = childIDs.map { task.ended.removeValue($0) ?? 127 }
     let worst = task.options.failsInPipes ? statuses.last { $0 != 0 } : statuses.last
     recordCommandExitStatus(&task, exitStatus: worst ?? 0, context: &context)
+    task.pipelineStatuses = statuses
   }
 
   // MARK: Expansions
@@ -190,6 +196,7 @@ extension ShellProcess {
   private mutating func runWordExpansion(
     _ expansion: PendingWordExpansion, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
+    if task.options.isBash { task.updateElapsedSeconds(at: context.now) }
     var surroundings = task.surroundings
     surroundings.memory = configuration.memory
     var expander = WordExpander(
@@ -361,16 +368,18 @@ extension ShellProcess {
     return false
   }
 
-  /// Records a command's exit status and applies `set -e`.
+  /// Records a command's exit status and applies the ERR trap and `set -e`.
   mutating func recordCommandExitStatus(
     _ task: inout ShellTask, exitStatus status: Int, context: inout ShellExecutionContext
   ) {
     task.status = status
+    task.pipelineStatuses = []
     reportRefusal(of: task, context: &context)
-    if status != 0, task.options.exitsOnError, !task.isInCondition {
-      unwindStackFrames(&task, toCount: 0)
-      exitTask(&task, context: &context)
-    }
+    guard status != 0, task.options.exitsOnError || task.traps.contains(Signal.commandError), !task.isInCondition
+    else { return }
+    if tryBeginErrorTrap(&task, context: &context) || !task.options.exitsOnError { return }
+    unwindStackFrames(&task, toCount: 0)
+    exitTask(&task, context: &context)
   }
 
   /// Pops frames, undoing the effects of each, until `count` frames are left.
@@ -423,12 +432,14 @@ extension ShellProcess {
     _ text: String, isEndOfInput isLast: Bool, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
     context.work += text.utf8.count * ShellCPUBudget.perParsedByte
-    let (commands, error) = ShellParser.parseScript(text)
+    let (commands, error) = ShellParser.parseScript(
+      text, isBash: task.options.isBash, firstLine: task.inputLineCount + 1)
     if !isLast {
       let wantsMore = error?.isIncomplete ?? ShellParser.endsInUnterminatedHereDocument(text)
       task.frames.append(.interactive(pending: wantsMore ? text : "", hasPrompted: false))
       if wantsMore { return }
     }
+    task.inputLineCount += text.utf8.count { $0 == newlineByte }
     task.frames.append(.script(commands, next: 0, error: error))
   }
 }

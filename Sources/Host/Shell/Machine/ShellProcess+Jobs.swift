@@ -12,7 +12,8 @@ extension ShellProcess {
       writeError(".: can't open '\(path)': No such file or directory", task: task, context: &context)
       return recordCommandExitStatus(&task, exitStatus: 2, context: &context)
     }
-    let script = context.parseScriptIntoFrame(text)
+    let script = context.parseScriptIntoFrame(text, options: task.options, firstLine: 1)
+    if task.options.isBash { task.setTemporarily("BASH_SOURCE", to: path) }
     task.frames.append(.sourced(positional: arguments.count > 1 ? task.positional : nil))
     if arguments.count > 1 { task.positional = Array(arguments.dropFirst()) }
     task.status = 0
@@ -56,7 +57,9 @@ extension ShellProcess {
     let isReset = rest.first == "-" || rest.first.flatMap { Int($0) } != nil
     let command = rest.first == "-" || !isReset ? rest.removeFirst() : "-"
     for word in rest {
-      guard let signal = Signal.parseSignal(word) else {
+      let isForErrors = task.options.isBash && word == "ERR"
+      if isForErrors { task.errorTrapCallDepth = task.callDepth }
+      guard let signal = isForErrors ? Signal.commandError : Signal.parseSignal(word) else {
         writeError("trap: \(word): invalid signal specification", task: task, context: &context)
         return 1
       }

@@ -265,7 +265,7 @@ extension ShellProcess {
   /// Runs the trap for a signal, preserving `$?`.
   private mutating func runTrapHandler(_ signal: Int, task: inout ShellTask, context: inout ShellExecutionContext) {
     guard let command = task.traps[signal], !command.isEmpty else { return }
-    let (commands, error) = ShellParser.parseScript(command)
+    let (commands, error) = ShellParser.parseScript(command, isBash: task.options.isBash)
     task.frames.append(.status(task.status))
     task.frames.append(.script(commands, next: 0, error: error))
   }
@@ -310,7 +310,7 @@ extension ShellProcess {
   /// Runs the task's EXIT trap, if it has one, and then ends the task.
   mutating func exitTask(_ task: inout ShellTask, context: inout ShellExecutionContext) {
     if let command = task.traps.removeValue(0), !command.isEmpty {
-      let (commands, error) = ShellParser.parseScript(command)
+      let (commands, error) = ShellParser.parseScript(command, isBash: task.options.isBash)
       task.frames = [.leave, .status(task.status), .script(commands, next: 0, error: error)]
       return
     }
@@ -346,6 +346,8 @@ enum Signal {
   static let segmentationFault = 11
   static let pipe = 13
   static let terminate = 15
+  /// The key of bash's ERR trap, which is above all signals.
+  static let commandError: Int = 65
 
   private static let names: [(number: Int, name: String)] = [
     (0, "EXIT"), (1, "HUP"), (2, "INT"), (3, "QUIT"), (6, "ABRT"), (9, "KILL"), (10, "USR1"), (11, "SEGV"),
@@ -362,7 +364,7 @@ enum Signal {
   }
 
   static func signalName(forNumber number: Int) -> String {
-    names.first { $0.number == number }?.name ?? String(number)
+    number == commandError ? "ERR" : names.first { $0.number == number }?.name ?? String(number)
   }
 
   static let all = names.dropFirst()

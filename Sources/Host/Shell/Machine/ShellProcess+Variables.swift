@@ -81,7 +81,7 @@ extension ShellProcess {
     let isExport = builtin == .export
     var names = arguments
     let takesBack = names.first == "-n"
-    if names.first == "-p" || takesBack { names.removeFirst() }
+    if names.first == "-p" || takesBack || !isExport && names.first == "-a" { names.removeFirst() }
     if names.isEmpty {
       let listed = isExport ? task.variables.environment.keys : task.variables.readOnlyNames
       for name in listed {
@@ -113,14 +113,21 @@ extension ShellProcess {
   }
 
   mutating func declareLocal(_ options: ParsedToolArguments, task: inout ShellTask) {
-    let index = task.frames.lastIndex { if case .call = $0 { true } else { false } }
+    let index = options.hasOption("g") ? nil : task.frames.lastIndex { if case .call = $0 { true } else { false } }
     for word in options.operands {
       let (name, value) = splitAssignment(word)
       if let index, case .call(let positional, let locals) = task.frames[index] {
         let saved = SavedVariable(name: name, variable: task.variables.snapshotOfVariable(name))
         task.frames[index] = .call(positional: positional, locals: [saved] + locals)
       }
-      if value == nil, index != nil { task.variables.unset(name) }
+      var isArray = task.variables.snapshotOfVariable(name)?.array != nil
+      if index != nil, value == nil || isArray {
+        task.variables.unset(name)
+        isArray = false
+      }
+      if !isArray, options.hasOption("a") || options.hasOption("A") {
+        task.variables.setArray(name, to: ShellArray(isAssociative: options.hasOption("A")))
+      }
       if options.hasOption("i") { task.variables.makeInteger(name) }
       if let value { task.variables.set(name, to: value) }
       if options.hasOption("x") { task.variables.export(name) }
@@ -132,6 +139,11 @@ extension ShellProcess {
     for name in options.operands {
       if options.hasOption("f") {
         task.functions[name] = nil
+      } else if let (arrayName, text) = ShellArray.splitReference(name) {
+        var array = task.variables.array(named: arrayName)
+        let index = array.isAssociative ? nil : try? ArithmeticEvaluator.evaluate(text, variables: &task.variables)
+        array[index.map(array.key(ofIndex:)) ?? .name(text)] = nil
+        task.variables.setArray(arrayName, to: array)
       } else {
         task.variables.unset(name)
       }
@@ -140,10 +152,21 @@ extension ShellProcess {
 
   // MARK: Reading
 
+  func beginMapfile(_ options: ParsedToolArguments, task: inout ShellTask) {
+    var read = PendingReadBuiltin(names: [options.operands.first ?? "MAPFILE"])
+    read.target = .lines(keepsLineFeeds: !options.hasOption("t"))
+    read.descriptor = options.number("u") ?? 0
+    task.frames.append(.read(read))
+  }
+
   mutating func beginReadBuiltin(
     _ options: ParsedToolArguments, task: inout ShellTask, context: inout ShellExecutionContext
   ) {
     var read = PendingReadBuiltin(names: options.operands.isEmpty ? ["REPLY"] : options.operands)
+    if let name = options["a"] {
+      if !task.options.isBash { return refuseArguments("read: illegal option -a", task: &task, context: &context) }
+      read = PendingReadBuiltin(names: [name], target: .fields)
+    }
     read.isRaw = options.hasOption("r")
     read.descriptor = options.number("u") ?? 0
     read.maxByteCount = options.number("n").map { max(1, $0) } ?? .max
@@ -167,21 +190,24 @@ extension ShellProcess {
       return recordCommandExitStatus(&task, exitStatus: 1, context: &context)
     }
     let limit = read.maxByteCount - read.text.count
-    switch openFiles.readLine(
-      file, allowsPartialLine: true, maxByteCount: limit, files: context.files, rng: &context.rng)
-    {
+    let input =
+      read.readsAllLines
+      ? openFiles.read(file, files: context.files, rng: &context.rng)
+      : openFiles.readLine(file, allowsPartialLine: true, maxByteCount: limit, files: context.files, rng: &context.rng)
+    switch input {
     case .nothingYet where context.now < read.deadline:
       task.frames.append(.read(read))
       task.wait = .readable(file, until: read.deadline)
     case .end, .nothingYet:
       assignReadVariables(for: read, from: read.text, task: &task)
-      recordCommandExitStatus(&task, exitStatus: 1, context: &context)
+      recordCommandExitStatus(&task, exitStatus: read.readsAllLines ? 0 : 1, context: &context)
     case .bytes(let line):
       var more = read
       more.text += line
       // Source: busybox `shell/shell_common.c` (`shell_builtin_read`), which skips NUL bytes.
       more.text.removeAll { $0 == 0 }
       context.work += ShellCPUBudget.perLine + more.text.count
+      if read.readsAllLines { return task.frames.append(.read(more)) }
       let isWhole = line.last == newlineByte
       if isWhole { more.text.removeLast() }
       if more.text.count >= read.maxByteCount {
@@ -199,17 +225,37 @@ extension ShellProcess {
     }
   }
 
-  /// Splits a line into the variables of a `read` command; the last variable gets the remainder.
-  func assignReadVariables(for read: PendingReadBuiltin, from line: [UInt8], task: inout ShellTask) {
+  /// Stores what `read` or `mapfile` has read.
+  func assignReadVariables(for read: PendingReadBuiltin, from text: [UInt8], task: inout ShellTask) {
     let separators = Array((task.variables["IFS"] ?? " \t\n").utf8)
+    switch read.target {
+    case .variables:
+      let fields = splitReadLine(text, at: separators, maxCount: read.names.count, isRaw: read.isRaw)
+      for (index, name) in read.names.enumerated() {
+        task.variables.set(name, to: index < fields.count ? fields[index] : "")
+      }
+    case .fields:
+      let fields = splitReadLine(text, at: separators, maxCount: .max, isRaw: read.isRaw)
+      task.variables.setArray(read.names[0], to: ShellArray(fields))
+    case .lines(let keepsLineFeeds):
+      var lines = text.split(separator: newlineByte, omittingEmptySubsequences: false)
+      let unterminated = lines.removeLast()
+      if keepsLineFeeds { lines = lines.map { $0 + [newlineByte] } }
+      if !unterminated.isEmpty { lines.append(unterminated) }
+      task.variables.setArray(read.names[0], to: ShellArray(lines.map { String(decoding: $0, as: UTF8.self) }))
+    }
+  }
+
+  /// Splits a line into fields. If there are more than `maxCount`, the last one gets the remainder.
+  private func splitReadLine(_ line: [UInt8], at separators: [UInt8], maxCount: Int, isRaw: Bool) -> [String] {
     func isBlank(_ byte: UInt8) -> Bool { separators.contains(byte) && (byte == 32 || byte == 9 || byte == 10) }
-    var rest = line[...]
-    for (index, name) in read.names.enumerated() {
-      rest = rest.drop(while: isBlank)
+    var rest = line.drop(while: isBlank)
+    var fields: [String] = []
+    while !rest.isEmpty {
       var value: [UInt8] = []
-      let isLast = index == read.names.count - 1
+      let isLast = fields.count == maxCount - 1
       while let byte = rest.first {
-        if !read.isRaw, byte == UInt8(ascii: "\\"), rest.count > 1 {
+        if !isRaw, byte == UInt8(ascii: "\\"), rest.count > 1 {
           value.append(rest[rest.startIndex + 1])
           rest = rest.dropFirst(2)
           continue
@@ -223,8 +269,9 @@ extension ShellProcess {
         rest = rest.dropFirst()
       }
       if isLast { while let last = value.last, isBlank(last) { value.removeLast() } }
-      task.variables.set(name, to: String(decoding: value, as: UTF8.self))
+      fields.append(String(decoding: value, as: UTF8.self))
+      rest = rest.drop(while: isBlank)
     }
+    return fields
   }
-
 }

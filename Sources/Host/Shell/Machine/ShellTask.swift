@@ -65,6 +65,18 @@ struct ShellTask: Sendable {
   var substitutionStatus: Int?
   /// The index of the next letter that `getopts` reads within a combined option argument such as `-abc`.
   var getoptsLetterIndex = 0
+  /// The line of the current command in its script, for bash's `$LINENO`.
+  var lineNumber: Int?
+  /// The number of lines of commands that the shell has read from its standard input.
+  var inputLineCount: Int = 0
+  /// The exit statuses of the last pipeline; empty after any other command.
+  var pipelineStatuses: [Int] = []
+  /// The time up to which bash's `SECONDS` has counted; nil before the first command.
+  var secondsCountedUntil: Instant?
+  /// The directories that `pushd` has left, oldest first.
+  var directoryStack: [String] = []
+  /// The number of function calls that were under way when the ERR trap was set.
+  var errorTrapCallDepth: Int = 0
 
   init(processID: Int, parent: Int?, name: String, title: String, variables: ShellVariables, directory: String) {
     self.processID = processID
@@ -92,6 +104,8 @@ struct ShellTask: Sendable {
     task.limits = limits
     task.status = status
     task.lastBackground = lastBackground
+    task.secondsCountedUntil = secondsCountedUntil
+    task.directoryStack = directoryStack
     task.traps = SortedMap(traps.compactMap { $0.value.isEmpty ? ($0.key, $0.value) : nil })
     task.startedInCondition = isInCondition
     return task
@@ -103,7 +117,7 @@ struct ShellTask: Sendable {
   var surroundings: WordExpander.SpecialParameters {
     WordExpander.SpecialParameters(
       name: name, positional: positional, status: status, processID: shellID, lastBackground: lastBackground,
-      directory: directory, options: options)
+      directory: directory, options: options, lineNumber: lineNumber, pipelineStatuses: pipelineStatuses)
   }
 
   func absolutePath(of path: String) -> String { FileTree.absolutePath(path, from: directory) }
@@ -148,6 +162,8 @@ enum ShellStackFrame: Sendable {
   /// Sets `$?` to this status. This frame is used to restore `$?` after a trap handler, and to set it just before a
   /// task ends.
   case status(Int)
+  /// Marks the frames above it as those of the ERR trap, which does not fire within itself.
+  case errorTrap
   /// Ends the task with the status in `$?`.
   case leave
 
@@ -213,7 +229,16 @@ struct SavedFileDescriptor: Sendable {
 
 /// A `read` builtin that is waiting for its line.
 struct PendingReadBuiltin: Sendable {
+  enum Target: Sendable {
+    case variables
+    /// The array of `read -a`.
+    case fields
+    /// The array of `mapfile`.
+    case lines(keepsLineFeeds: Bool)
+  }
+
   var names: [String]
+  var target: Target = .variables
   var isRaw = false
   /// The file descriptor to read, which `read -u` sets.
   var descriptor: Int = 0
@@ -223,4 +248,6 @@ struct PendingReadBuiltin: Sendable {
   var deadline: Instant = .distantFuture
   /// The line read so far. A trailing backslash continues it on the next line.
   var text: [UInt8] = []
+
+  var readsAllLines: Bool { if case .lines = target { true } else { false } }
 }

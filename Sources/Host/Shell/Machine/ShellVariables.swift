@@ -5,6 +5,8 @@ struct ShellVariables: Sendable {
   struct Variable: Sendable {
     /// The value; nil for a variable that is marked as exported or read-only but is not set.
     var value: String?
+    /// The elements, if the variable is an array. It then has no `value`.
+    var array: ShellArray?
     var isExported = false
     var isReadOnly = false
     /// Whether an assigned value is evaluated as arithmetic, as after `local -i`.
@@ -25,7 +27,7 @@ struct ShellVariables: Sendable {
     /// Returns how many bytes the value adds to a process's memory use. A value inherited from the parent process adds
     /// none.
     fileprivate func memoryFootprint(atSubshellDepth generation: Int32) -> Int {
-      self.generation == generation ? value?.utf8.count ?? 0 : 0
+      self.generation == generation ? value?.utf8.count ?? array?.byteCount ?? 0 : 0
     }
   }
 
@@ -47,7 +49,31 @@ struct ShellVariables: Sendable {
   }
 
   /// The value of a variable; nil if it is not set.
-  subscript(name: String) -> String? { table[name]?.value }
+  subscript(name: String) -> String? { table.read(name) { $0.value ?? $0.array.flatMap { $0[$0.firstKey] } } }
+
+  /// Returns a variable as an array. An ordinary variable has one element, and one that is not set has none.
+  func array(named name: String) -> ShellArray {
+    table[name]?.array ?? ShellArray(self[name].map { [$0] } ?? [])
+  }
+
+  mutating func setArray(_ name: String, to array: ShellArray) {
+    var variable = table[name] ?? Variable()
+    variable.value = nil
+    variable.array = array
+    variable.generation = generation
+    restore(name, to: variable)
+  }
+
+  /// The names and elements of all arrays, sorted by name.
+  var arrays: [(name: String, array: ShellArray)] {
+    table.compactMap { entry in entry.value.array.map { (entry.key, $0) } }
+  }
+
+  /// Appends text to a variable, or adds a number to an integer variable.
+  mutating func append(_ text: String, to name: String) {
+    let old = self[name] ?? ""
+    set(name, to: table[name]?.isInteger == true ? "\(old)+(\(text))" : old + text)
+  }
 
   func isReadOnly(_ name: String) -> Bool { table[name]?.isReadOnly ?? false }
 
@@ -63,6 +89,10 @@ struct ShellVariables: Sendable {
     var value = text
     if table[name]?.isInteger == true, Int64(text) == nil {
       value = String((try? ArithmeticEvaluator.evaluate(text, variables: &self)) ?? 0)
+    }
+    if var array = table.read(name, { $0.array }) {
+      array[array.firstKey] = value
+      return setArray(name, to: array)
     }
     memoryUsage += table[name, default: Variable()].setValueReturningMemoryDelta(value, atSubshellDepth: generation)
     if exportsAssignments { export(name) }

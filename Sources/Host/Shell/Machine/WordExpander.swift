@@ -35,6 +35,9 @@ struct WordExpander {
     var options: ShellOptions
     /// The maximum number of bytes that an expansion may produce.
     var memory = Int.max
+    var lineNumber: Int?
+    /// The exit statuses of the last pipeline; empty after any other command.
+    var pipelineStatuses: [Int] = []
   }
 
   private enum ExpandedSegment {
@@ -51,7 +54,7 @@ struct WordExpander {
   /// writes do not trigger a copy-on-write of the tree.
   private(set) var files: FileTree
   let answers: [String]
-  private(set) var variables: ShellVariables
+  var variables: ShellVariables
   private var answered = 0
   /// The number of bytes produced so far, including the overhead of each string.
   private(set) var bytesProduced = 0
@@ -124,7 +127,7 @@ struct WordExpander {
   }
 
   /// Adds a string's size to the memory that this expansion has used. Throws if that exceeds the limit.
-  private mutating func countTowardMemoryLimit(byteCount count: Int) throws(ExpansionError) {
+  mutating func countTowardMemoryLimit(byteCount count: Int) throws(ExpansionError) {
     bytesProduced += count + MemoryLayout<String>.size
     if bytesProduced > surroundings.memory { throw .outOfMemory }
   }
@@ -143,9 +146,11 @@ struct WordExpander {
 
   /// Expands the value of an assignment and sets the variable.
   mutating func assign(_ assignment: VariableAssignment) throws(ExpansionError) {
-    let value = try expandText(assignment.value)
-    if variables.isReadOnly(assignment.name) { throw .failure("\(assignment.name): is read only") }
-    variables.set(assignment.name, to: value)
+    if variables.isReadOnly(assignment.name), !assignment.isDeclaration {
+      throw .failure("\(assignment.name): is read only")
+    }
+    guard assignment.isPlain else { return try assignInBashForm(assignment) }
+    variables.set(assignment.name, to: try expandText(assignment.value))
   }
 
   private mutating func expandToPieces(_ word: ShellWord) throws(ExpansionError) -> [TextSegment] {
@@ -181,7 +186,7 @@ struct WordExpander {
     return found
   }
 
-  private mutating func evaluateArithmetic(_ text: String) throws(ExpansionError) -> Int64 {
+  mutating func evaluateArithmetic(_ text: String) throws(ExpansionError) -> Int64 {
     do throws(ArithmeticEvaluator.EvaluationError) {
       return try ArithmeticEvaluator.evaluate(text, variables: &variables)
     } catch {
@@ -204,10 +209,9 @@ struct WordExpander {
     -> [ExpandedSegment]
   {
     let name = parameter.name
-    if case .plain = parameter.operation, name == "@" || name == "*" {
-      return try expandPositional(name, isQuoted: isQuoted)
-    }
-    let value = try self.parameterValue(of: name)
+    let list = listValues(of: parameter)
+    if let list, let segments = try expandList(list, of: parameter, isQuoted: isQuoted) { return segments }
+    let value = list == nil ? try singleValue(of: parameter) : list?.first
     let isUnset = value == nil
     func isMissing(treatsEmptyAsUnset colon: Bool) -> Bool { isUnset || (colon && value?.isEmpty == true) }
     var result = value ?? ""
@@ -232,35 +236,88 @@ struct WordExpander {
         let standard = "parameter not set" + (colon ? " or null" : "")
         throw .failure("\(name): \(message.isEmpty ? standard : message)")
       }
-    case .removePrefix(let word, let longest):
-      result = try expandPattern(word).removingMatchingPrefix(from: result, prefersLongestMatch: longest)
-    case .removeSuffix(let word, let longest):
-      result = try expandPattern(word).removingMatchingSuffix(from: result, prefersLongestMatch: longest)
-    case .replace(let word, let replacement, let all):
-      let pattern = try expandPattern(word)
-      let other = try expandText(replacement)
-      guard
-        let replaced = pattern.replacingMatches(
-          in: result, with: other, replacesAll: all, maxResultBytes: surroundings.memory)
-      else {
-        throw .outOfMemory
-      }
-      result = replaced
     case .slice(let offset, let length):
-      result = try expandSubstring(of: result, offset: offset, length: length)
+      let characters = Array(result.unicodeScalars)
+      let range = try expandRange(offset: offset, length: length, count: characters.count)
+      result = String(String.UnicodeScalarView(characters[range]))
+    default: result = try edit(result, by: parameter.operation)
     }
     return [isQuoted ? .text(result, isQuoted: true) : .unquoted(result)]
   }
 
-  /// Expands `$@` or `$*`.
-  private mutating func expandPositional(_ name: String, isQuoted: Bool) throws(ExpansionError) -> [ExpandedSegment] {
-    if isQuoted && name == "*" {
-      try countTowardMemoryLimit(byteCount: surroundings.positional.reduce(0) { $0 + $1.utf8.count })
+  private mutating func singleValue(of parameter: ParameterExpansion) throws(ExpansionError) -> String? {
+    var value: String?
+    if case .element(let key)? = parameter.selection {
+      value = try element(at: key, ofArray: parameter.name)
+    } else {
+      value = try parameterValue(of: parameter.name)
+    }
+    guard parameter.isIndirect else { return value }
+    guard let name = value, isVariableName(name) || UInt16(name) ?? 0 > 0 else {
+      throw .failure("\(parameter.name): invalid indirect expansion")
+    }
+    return try parameterValue(of: name)
+  }
+
+  /// Applies an operation that removes, replaces or changes a part of a value.
+  private mutating func edit(_ value: String, by operation: ParameterExpansion.Operation) throws(ExpansionError)
+    -> String
+  {
+    switch operation {
+    case .removePrefix(let word, let longest):
+      return try expandPattern(word).removingMatchingPrefix(from: value, prefersLongestMatch: longest)
+    case .removeSuffix(let word, let longest):
+      return try expandPattern(word).removingMatchingSuffix(from: value, prefersLongestMatch: longest)
+    case .replace(let word, let replacement, let all):
+      let pattern = try expandPattern(word)
+      let other = try expandText(replacement)
+      let replaced = pattern.replacingMatches(
+        in: value, with: other, replacesAll: all, maxResultBytes: surroundings.memory)
+      guard let replaced else { throw .outOfMemory }
+      return replaced
+    case .replaceEnd(let word, let replacement, let isPrefix):
+      let pattern = try expandPattern(word)
+      let other = try expandText(replacement)
+      let rest =
+        isPrefix
+        ? pattern.removingMatchingPrefix(from: value, prefersLongestMatch: true)
+        : pattern.removingMatchingSuffix(from: value, prefersLongestMatch: true)
+      if rest == value, !pattern.matches("") { return value }
+      return isPrefix ? other + rest : rest + other
+    case .changeCase(let toUpper, let all):
+      let changed = all ? value[...] : value.prefix(1)
+      return (toUpper ? changed.uppercased() : changed.lowercased()) + value[changed.endIndex...]
+    default: return value
+    }
+  }
+
+  /// Expands a parameter that stands for several values, such as `$@`. Returns nil if it is to be expanded as one value.
+  private mutating func expandList(_ list: [String], of parameter: ParameterExpansion, isQuoted: Bool)
+    throws(ExpansionError) -> [ExpandedSegment]?
+  {
+    var values = list
+    switch parameter.operation {
+    case .plain: break
+    case .length: return [.text(String(list.count), isQuoted: isQuoted)]
+    case .ifSet(_, let colon): return list.isEmpty && !colon && parameter.selection != nil ? [] : nil
+    case .orElse, .orAssign, .orFail: if list.count <= 1 { return nil }
+    case .slice(let offset, let length):
+      if parameter.selection == nil { values.insert(surroundings.name, at: 0) }
+      values = Array(values[try expandRange(offset: offset, length: length, count: values.count)])
+    default:
+      for index in values.indices {
+        values[index] = try edit(values[index], by: parameter.operation)
+        try countTowardMemoryLimit(byteCount: values[index].utf8.count)
+      }
+    }
+    let isJoined = if case .all(let isJoined)? = parameter.selection { isJoined } else { parameter.name == "*" }
+    if isQuoted && isJoined {
+      try countTowardMemoryLimit(byteCount: values.reduce(0) { $0 + $1.utf8.count })
       let separator = variables["IFS"].map { String($0.prefix(1)) } ?? " "
-      return [.text(surroundings.positional.joined(separator: separator), isQuoted: true)]
+      return [.text(values.joined(separator: separator), isQuoted: true)]
     }
     var found: [ExpandedSegment] = []
-    for (index, value) in surroundings.positional.enumerated() {
+    for (index, value) in values.enumerated() {
       if index > 0 { found.append(.boundary) }
       found.append(isQuoted ? .text(value, isQuoted: true) : .unquoted(value))
     }
@@ -282,20 +339,18 @@ struct WordExpander {
     }
   }
 
-  private mutating func expandSubstring(of value: String, offset: ShellWord, length: ShellWord?)
-    throws(ExpansionError) -> String
-  {
-    let characters = Array(value.unicodeScalars)
+  /// Returns the positions that `${name:offset:length}` selects among `count` characters or values.
+  private mutating func expandRange(offset: ShellWord, length: ShellWord?, count: Int) throws(ExpansionError) -> Range<
+    Int
+  > {
+    var end = Int64(count)
     let start = try evaluateArithmetic(try expandText(offset))
-    let from = min(max(start < 0 ? Int64(characters.count) + start : start, 0), Int64(characters.count))
-    var end = Int64(characters.count)
+    let from = min(max(start < 0 ? end + start : start, 0), end)
     if let length {
-      let count = try evaluateArithmetic(try expandText(length))
-      end = count < 0 ? end + count : min(end, from.saturatingAdd(count))
+      let selected = try evaluateArithmetic(try expandText(length))
+      end = selected < 0 ? end + selected : min(end, from.saturatingAdd(selected))
     }
-    var result = String.UnicodeScalarView()
-    if from < end { result.append(contentsOf: characters[Int(from)..<Int(end)]) }
-    return String(result)
+    return Int(from)..<Int(max(from, end))
   }
 
   private mutating func parameterValue(of name: String) throws(ExpansionError) -> String? {
@@ -307,6 +362,7 @@ struct WordExpander {
     case "-": return surroundings.options.flags
     case "0": return surroundings.name
     case "@", "*": return surroundings.positional.isEmpty ? nil : surroundings.positional.joined(separator: " ")
+    case "LINENO" where surroundings.options.isBash: return String(surroundings.lineNumber ?? 1)
     case "RANDOM" where variables["RANDOM"] == nil: return try nextProvidedValueOrThrow(for: .random)
     default:
       guard let index = Int(name) else { return variables[name] }

@@ -15,6 +15,9 @@ indirect enum ParsedShellCommand: Sendable {
   case redirected(ParsedShellCommand, [Redirection])
   /// A complete command of a script, with its text. The text is parsed again if the shell has aliases by then.
   case line(ParsedShellCommand, source: ArraySlice<UInt8>)
+
+  /// This command followed by `|| :`.
+  var ignoringFailure: ParsedShellCommand { .or(self, .simple(SimpleCommand(words: [ShellWord(text: ":")]))) }
 }
 
 /// A shell function.
@@ -29,12 +32,31 @@ struct SimpleCommand: Sendable {
   var assignments: [VariableAssignment] = []
   var words: [ShellWord] = []
   var redirections: [Redirection] = []
+  /// The value of `$LINENO`; nil in the text of a trap or of `eval`, which has no lines of its own.
+  var lineNumber: Int?
 }
 
 /// A shell variable assignment, `name=word`, before a command.
 struct VariableAssignment: Sendable {
+  /// An element of `name=(…)`, which may be written as `[key]=value`.
+  struct Element: Sendable {
+    var key: ShellWord?
+    var value: ShellWord
+  }
+
   var name: String
   var value: ShellWord
+  /// The subscript of `name[key]=value`.
+  var key: ShellWord?
+  /// The elements of `name=(…)`, which replace `value`.
+  var elements: [Element]?
+  /// Whether the operator is `+=`.
+  var appends: Bool = false
+  /// Whether it completes a command such as `readonly name=(…)`, and so may set a read-only variable.
+  var isDeclaration: Bool = false
+
+  /// Whether it has the form that POSIX knows.
+  var isPlain: Bool { key == nil && elements == nil && !appends }
 }
 
 /// An `if` or `elif` condition with its `then` body.
@@ -73,6 +95,8 @@ struct Redirection: Sendable {
     /// `&>` and `&>>`: standard output and standard error together.
     case both(append: Bool)
     case here, hereString
+    /// `< <(command)`. The target is the command's output, and a full stop that protects its last line feeds.
+    case commandOutput
   }
   var descriptor: Int
   var kind: Kind
@@ -125,9 +149,24 @@ struct ParameterExpansion: Sendable {
     case removeSuffix(ShellWord, longest: Bool)
     case slice(offset: ShellWord, length: ShellWord?)
     case replace(ShellWord, with: ShellWord, all: Bool)
+    /// `${x/#pattern/word}` and `${x/%pattern/word}`.
+    case replaceEnd(ShellWord, with: ShellWord, isPrefix: Bool)
+    /// `${x^}`, `${x^^}`, `${x,}` and `${x,,}`.
+    case changeCase(toUpper: Bool, all: Bool)
   }
+
+  /// The subscript of an array.
+  enum Selection: Sendable {
+    case element(ShellWord)
+    /// `[@]`, or `[*]`, which joins the elements within quotes.
+    case all(isJoined: Bool)
+  }
+
   var name: String
   var operation: Operation
+  var selection: Selection?
+  /// Whether the name follows `!`, as in `${!name}` and `${!name[@]}`.
+  var isIndirect: Bool = false
 }
 
 /// A syntax error in a shell script.
@@ -136,6 +175,6 @@ struct ShellSyntaxError: Error, Sendable {
   var message: String
   /// Whether more input could complete the command, in which case an interactive shell asks for another line.
   var isIncomplete = false
-  /// Whether bash may accept the text, as an array, `<(…)` or an expansion such as `${name^^}`.
+  /// Whether bash may accept the text, as `<(…)` or an expansion such as `${name@Q}`.
   var mayBeBash = false
 }

@@ -30,7 +30,7 @@ public struct ScriptOutline: Sendable {
 
   /// Returns the words of the simple commands that a script runs outside its loops, conditionals and functions.
   public static func outermostCommands(of script: String) -> [[String]] {
-    ShellParser.parseScript(script).commands.flatMap(outermostCommands)
+    ShellParser.parseScript(script, isBash: true).commands.flatMap(outermostCommands)
   }
 
   private static func outermostCommands(in command: ParsedShellCommand) -> [[String]] {

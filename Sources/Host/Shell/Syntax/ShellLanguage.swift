@@ -5,7 +5,7 @@ public enum ShellLanguage {
   public static func isComplete(_ script: String) -> Bool {
     let backslashes = script.reversed().prefix { $0 == "\\" }.count
     if backslashes % 2 == 1 { return false }
-    if let error = ShellParser.parseScript(script).error { return !error.isIncomplete }
+    if let error = ShellParser.parseScript(script, isBash: true).error { return !error.isIncomplete }
     return !ShellParser.endsInUnterminatedHereDocument(script)
   }
 

@@ -16,11 +16,13 @@ extension ShellParser {
   private static var maxAliasExpansions: Int { 256 }
 
   /// Parses the text of a complete command with these aliases.
-  static func parseLine(_ source: ArraySlice<UInt8>, aliases: SortedMap<String, String>) throws(ShellSyntaxError)
+  static func parseLine(_ source: ArraySlice<UInt8>, aliases: SortedMap<String, String>, isBash: Bool)
+    throws(ShellSyntaxError)
     -> (command: ParsedShellCommand, parsedByteCount: Int)
   {
     var parser = ShellParser(Array(source))
     parser.aliases = aliases
+    parser.isBash = isBash
     var commands: [ParsedShellCommand] = []
     while let command = try parser.parseCompleteCommand() { commands.append(command) }
     return (commands.count == 1 ? commands[0] : .sequence(commands), parser.bytes.count)

@@ -166,13 +166,16 @@ extension ShellParser {
   }
 
   private mutating func parseSimpleCommand() throws(ShellSyntaxError) -> ParsedShellCommand {
-    var command = SimpleCommand()
+    var command = SimpleCommand(lineNumber: currentLineNumber())
+    var declared: [VariableAssignment] = []
     while true {
       if command.words.isEmpty || followsAliasEndingInBlank { try expandAliases() }
       if let redirection = try parseRedirection() {
         command.redirections.append(redirection)
       } else if command.words.isEmpty, let assignment = try parseAssignment() {
         command.assignments.append(assignment)
+      } else if let word = try parseDeclaration(in: command, deferringTo: &declared) {
+        command.words.append(word)
       } else if let word = try parseWord() {
         command.words.append(word)
       } else {
@@ -182,18 +185,10 @@ extension ShellParser {
     if command.words.isEmpty && command.assignments.isEmpty && command.redirections.isEmpty {
       throw unexpectedTokenError()
     }
-    return .simple(command)
-  }
-
-  private mutating func parseAssignment() throws(ShellSyntaxError) -> VariableAssignment? {
-    skipBlanks()
-    let start = at
-    guard let name = readIdentifier(), peek == UInt8(ascii: "=") else {
-      at = start
-      return nil
-    }
-    at += 1
-    if isWordEnd { return VariableAssignment(name: name, value: ShellWord()) }
-    return VariableAssignment(name: name, value: try parseWord(inAssignment: true) ?? ShellWord())
+    if declared.isEmpty { return .simple(command) }
+    // A failed command substitution does not fail a declaration.
+    return .sequence([
+      .simple(command), ParsedShellCommand.simple(SimpleCommand(assignments: declared)).ignoringFailure,
+    ])
   }
 }

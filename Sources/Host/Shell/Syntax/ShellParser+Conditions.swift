@@ -5,7 +5,7 @@ import SimBase
 /// Within `[[ ]]` there is no field splitting or globbing, `==` and `!=` match a pattern, and `=~` matches a regular
 /// expression. A pattern comparison therefore becomes a `case`, and everything else a `[` with quoted words.
 ///
-/// Source: GNU bash `parse.y` (`cond_expr`); **Differs from bash:** `=~` leaves no `BASH_REMATCH`.
+/// Source: GNU bash `parse.y` (`cond_expr`).
 extension ShellParser {
   /// Parses the `[[ … ]]` at the current position.
   mutating func parseDoubleBracketCondition() throws(ShellSyntaxError) -> ParsedShellCommand {
@@ -52,7 +52,11 @@ extension ShellParser {
     }
     guard let first = try parseWord() else { throw unexpectedTokenError() }
     if let text = first.bareText, text.count == 2, text.hasPrefix("-"), let operand = try parseConditionOperand() {
-      return makeTestCommand([first, operand.quoted])
+      guard isBash, text == "-v", let name = operand.bareText, isVariableName(name) else {
+        return makeTestCommand([first, operand.quoted])
+      }
+      let ifSet = ParameterExpansion(name: name, operation: .ifSet(ShellWord(text: "set"), colon: false))
+      return makeTestCommand([ShellWord(text: "-n"), ShellWord(parts: [.parameter(ifSet, isQuoted: true)])])
     }
     skipConditionBlanks()
     for sign in ["<", ">"] where consumeConditionOperatorIfPresent(sign) {
@@ -182,10 +186,10 @@ extension ShellParser {
 
 extension ShellWord {
   /// Creates a word with one unquoted text part.
-  fileprivate init(text: String) { parts = [.text(text, isQuoted: false)] }
+  init(text: String) { parts = [.text(text, isQuoted: false)] }
 
   /// This word as if it were written in double quotes, so that its expansion is not split into fields.
-  fileprivate var quoted: ShellWord {
+  var quoted: ShellWord {
     ShellWord(
       parts: parts.map { part in
         switch part {

@@ -33,8 +33,13 @@ extension ShellParser {
       at += 2
       return Redirection(
         descriptor: number ?? (isInput ? 0 : 1), kind: .duplicate, target: try parseRedirectionTarget())
+    case (UInt8(ascii: "<"), UInt8(ascii: "(")) where isBash, (UInt8(ascii: ">"), UInt8(ascii: "(")) where isBash:
+      throw Self.unsupportedProcessSubstitution
     case (UInt8(ascii: "<"), _):
       at += 1
+      if let output = try parseInputFromCommand() {
+        return Redirection(descriptor: number ?? 0, kind: .commandOutput, target: output)
+      }
       return Redirection(descriptor: number ?? 0, kind: .read, target: try parseRedirectionTarget())
     case (UInt8(ascii: ">"), UInt8(ascii: ">")):
       at += 2
@@ -51,8 +56,25 @@ extension ShellParser {
   }
 
   private mutating func parseRedirectionTarget() throws(ShellSyntaxError) -> ShellWord {
-    guard let word = try parseWord() else { throw unexpectedTokenError() }
-    return word
+    if let word = try parseWord() { return word }
+    throw isBash && peekByte(atOffset: 1) == UInt8(ascii: "(")
+      ? Self.unsupportedProcessSubstitution : unexpectedTokenError()
+  }
+
+  private static let unsupportedProcessSubstitution = ShellSyntaxError(
+    message: "process substitution is not modelled, except in `< <(COMMAND)`; use a pipe or a file", mayBeBash: true)
+
+  /// Parses the `<(command)` of `< <(command)`. Returns nil if none starts here.
+  ///
+  /// **Differs from bash:** the command runs to its end before its output is read.
+  private mutating func parseInputFromCommand() throws(ShellSyntaxError) -> ShellWord? {
+    skipBlanks()
+    guard isBash, peek == UInt8(ascii: "<"), peekByte(atOffset: 1) == UInt8(ascii: "(") else { return nil }
+    at += 2
+    let command = ParsedShellCommand.subshell(try parseList(until: [")"]))
+    at += 1
+    let fullStop = SimpleCommand(words: ["command", "printf", "."].map(ShellWord.init(text:)))
+    return ShellWord(parts: [.command(.sequence([command.ignoringFailure, .simple(fullStop)]), isQuoted: true)])
   }
 
   private mutating func parseHereDocument() throws(ShellSyntaxError) -> ShellWord {

@@ -186,61 +186,71 @@ extension ShellParser {
     }
     if isAtEnd { throw ShellSyntaxError(message: "EOF in backquote substitution", isIncomplete: true) }
     at += 1
-    let script = ShellParser.parseScript(String(decoding: inner, as: UTF8.self))
+    let script = ShellParser.parseScript(String(decoding: inner, as: UTF8.self), isBash: isBash)
     if let error = script.error { throw ShellSyntaxError(message: error.message) }
     return .command(.sequence(script.commands), isQuoted: isQuoted)
   }
 
   /// Parses a parameter expansion after its opening `${`.
   private mutating func parseBracedParameter(isQuoted: Bool) throws(ShellSyntaxError) -> ParameterExpansion {
-    if peek == UInt8(ascii: "#"), peekByte(atOffset: 1) != UInt8(ascii: "}") {
-      at += 1
-      let name = try parseParameterName()
-      guard peek == UInt8(ascii: "}") else { throw ShellSyntaxError(message: "bad substitution", mayBeBash: true) }
-      at += 1
-      return ParameterExpansion(name: name, operation: .length)
+    let isLength = peekByte(atOffset: 1) != UInt8(ascii: "}") && consumeByteIfPresent(UInt8(ascii: "#"))
+    let startsName = peekByte(atOffset: 1).map(isVariableNameByte) == true
+    let isIndirect = isBash && startsName && consumeByteIfPresent(UInt8(ascii: "!"))
+    var parameter = ParameterExpansion(name: try parseParameterName(), operation: .length, isIndirect: isIndirect)
+    if isBash, peek == UInt8(ascii: "[") {
+      let key = try parseSubscript()
+      parameter.selection = ["@", "*"].contains(key.bareText) ? .all(isJoined: key.bareText == "*") : .element(key)
     }
-    let name = try parseParameterName()
-    let colon = peek == UInt8(ascii: ":")
-    let start = at
-    if colon { at += 1 }
+    if !isLength {
+      parameter.operation = try parseParameterOperation(isQuoted: isQuoted)
+    } else if !consumeByteIfPresent(UInt8(ascii: "}")) {
+      throw Self.badSubstitution
+    }
+    return parameter
+  }
+
+  private static let badSubstitution = ShellSyntaxError(message: "bad substitution", mayBeBash: true)
+
+  /// Parses what follows a parameter's name, up to and including the closing brace.
+  private mutating func parseParameterOperation(isQuoted: Bool) throws(ShellSyntaxError) -> ParameterExpansion.Operation
+  {
+    let colon = consumeByteIfPresent(UInt8(ascii: ":"))
     guard let byte = peek else { throw unterminatedQuoteError() }
     at += 1
     switch byte {
-    case UInt8(ascii: "}") where !colon: return ParameterExpansion(name: name, operation: .plain)
-    case UInt8(ascii: "-"):
-      return ParameterExpansion(name: name, operation: .orElse(try parseBracedWord(isQuoted: isQuoted), colon: colon))
-    case UInt8(ascii: "="):
-      return ParameterExpansion(name: name, operation: .orAssign(try parseBracedWord(isQuoted: isQuoted), colon: colon))
-    case UInt8(ascii: "?"):
-      return ParameterExpansion(name: name, operation: .orFail(try parseBracedWord(isQuoted: isQuoted), colon: colon))
-    case UInt8(ascii: "+"):
-      return ParameterExpansion(name: name, operation: .ifSet(try parseBracedWord(isQuoted: isQuoted), colon: colon))
+    case UInt8(ascii: "}") where !colon: return .plain
+    case UInt8(ascii: "-"): return .orElse(try parseBracedWord(isQuoted: isQuoted), colon: colon)
+    case UInt8(ascii: "="): return .orAssign(try parseBracedWord(isQuoted: isQuoted), colon: colon)
+    case UInt8(ascii: "?"): return .orFail(try parseBracedWord(isQuoted: isQuoted), colon: colon)
+    case UInt8(ascii: "+"): return .ifSet(try parseBracedWord(isQuoted: isQuoted), colon: colon)
     case UInt8(ascii: "#") where !colon:
       let longest = consumeByteIfPresent(byte)
-      return ParameterExpansion(name: name, operation: .removePrefix(try parseBracedWord(), longest: longest))
+      return .removePrefix(try parseBracedWord(), longest: longest)
     case UInt8(ascii: "%") where !colon:
       let longest = consumeByteIfPresent(byte)
-      return ParameterExpansion(name: name, operation: .removeSuffix(try parseBracedWord(), longest: longest))
-    case UInt8(ascii: "/") where !colon:
+      return .removeSuffix(try parseBracedWord(), longest: longest)
+    case UInt8(ascii: "/") where !colon: return try parseReplacement()
+    case UInt8(ascii: "^") where isBash && !colon, UInt8(ascii: ",") where isBash && !colon:
       let all = consumeByteIfPresent(byte)
-      let pattern = try parseBracedWord(extraTerminator: UInt8(ascii: "/"))
-      let hasReplacement = bytes[at - 1] == UInt8(ascii: "/")
-      let replacement = hasReplacement ? try parseBracedWord() : ShellWord()
-      return ParameterExpansion(name: name, operation: .replace(pattern, with: replacement, all: all))
+      guard consumeByteIfPresent(UInt8(ascii: "}")) else { throw Self.badSubstitution }
+      return .changeCase(toUpper: byte == UInt8(ascii: "^"), all: all)
     default:
-      guard colon else { throw ShellSyntaxError(message: "bad substitution", mayBeBash: true) }
-      at = start + 1
+      guard colon else { throw Self.badSubstitution }
+      at -= 1
       let offset = try parseBracedWord(extraTerminator: UInt8(ascii: ":"))
-      let length = bytes[at - 1] == UInt8(ascii: ":") ? try parseBracedWord() : nil
-      return ParameterExpansion(name: name, operation: .slice(offset: offset, length: length))
+      return .slice(offset: offset, length: bytes[at - 1] == UInt8(ascii: ":") ? try parseBracedWord() : nil)
     }
   }
 
-  private mutating func consumeByteIfPresent(_ byte: UInt8) -> Bool {
-    guard peek == byte else { return false }
-    at += 1
-    return true
+  /// Parses `${name/pattern/word}` after its first slash.
+  private mutating func parseReplacement() throws(ShellSyntaxError) -> ParameterExpansion.Operation {
+    let all = consumeByteIfPresent(UInt8(ascii: "/"))
+    let isPrefix = isBash && !all && consumeByteIfPresent(UInt8(ascii: "#"))
+    let isSuffix = isBash && !all && !isPrefix && consumeByteIfPresent(UInt8(ascii: "%"))
+    let pattern = try parseBracedWord(extraTerminator: UInt8(ascii: "/"))
+    let replacement = bytes[at - 1] == UInt8(ascii: "/") ? try parseBracedWord() : ShellWord()
+    if isPrefix || isSuffix { return .replaceEnd(pattern, with: replacement, isPrefix: isPrefix) }
+    return .replace(pattern, with: replacement, all: all)
   }
 
   private mutating func parseParameterName() throws(ShellSyntaxError) -> String {
@@ -252,14 +262,14 @@ extension ShellParser {
     } else if specialParameters.contains(byte) {
       at += 1
     } else {
-      throw ShellSyntaxError(message: "bad substitution", mayBeBash: true)
+      throw Self.badSubstitution
     }
     return String(decoding: bytes[start..<at], as: UTF8.self)
   }
 
   /// Parses a word up to and including `}` or `terminator`. Within double quotes, a single quote is a literal
   /// character.
-  private mutating func parseBracedWord(
+  mutating func parseBracedWord(
     extraTerminator terminator: UInt8? = nil, isQuoted: Bool = false
   ) throws(ShellSyntaxError) -> ShellWord {
     var parts: [WordPart] = []

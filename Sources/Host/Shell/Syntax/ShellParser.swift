@@ -22,8 +22,15 @@ struct ShellParser {
   var hasOpenHereDocument = false
   var aliases: SortedMap<String, String> = [:]
   var aliasExpansions: [AliasExpansion] = []
+  /// Whether to accept the syntax that busybox `ash` lacks, such as arrays.
+  var isBash: Bool = false
+  /// The line number at the last offset for which it was computed; nil if lines are not counted.
+  private var counted: (offset: Int, line: Int)?
 
-  init(_ text: String) { self.init(Array(text.utf8)) }
+  init(_ text: String, isBash: Bool) {
+    self.init(Array(text.utf8))
+    self.isBash = isBash
+  }
 
   init(_ bytes: [UInt8], from start: Int = 0) {
     self.bytes = bytes
@@ -31,8 +38,11 @@ struct ShellParser {
   }
 
   /// Parses a script. Returns its complete commands, and the syntax error at which parsing stopped, if any.
-  static func parseScript(_ text: String) -> (commands: [ParsedShellCommand], error: ShellSyntaxError?) {
-    var parser = ShellParser(text)
+  static func parseScript(_ text: String, isBash: Bool = false, firstLine: Int? = nil)
+    -> (commands: [ParsedShellCommand], error: ShellSyntaxError?)
+  {
+    var parser = ShellParser(text, isBash: isBash)
+    if isBash, let firstLine { parser.counted = (0, firstLine) }
     var commands: [ParsedShellCommand] = []
     do throws(ShellSyntaxError) {
       var start = 0
@@ -48,7 +58,7 @@ struct ShellParser {
 
   /// Returns whether the script ends in an unterminated here-document, so that more input is needed.
   static func endsInUnterminatedHereDocument(_ text: String) -> Bool {
-    var parser = ShellParser(text)
+    var parser = ShellParser(text, isBash: true)
     while (try? parser.parseCompleteCommand()) != nil {}
     return parser.hasOpenHereDocument
   }
@@ -190,6 +200,7 @@ struct ShellParser {
   func makeSubparser(_ bytes: [UInt8]) -> ShellParser {
     var parser = ShellParser(bytes)
     parser.depth = depth
+    parser.isBash = isBash
     parser.aliases = aliases
     for expansion in aliasExpansions where expansion.range.contains(at) { parser.aliases[expansion.name] = nil }
     return parser
@@ -200,6 +211,19 @@ struct ShellParser {
   var isAtEnd: Bool { at >= bytes.count }
   var peek: UInt8? { at < bytes.count ? bytes[at] : nil }
   func peekByte(atOffset ahead: Int) -> UInt8? { at + ahead < bytes.count ? bytes[at + ahead] : nil }
+
+  /// Returns the number of the line at the current position; nil if lines are not counted.
+  mutating func currentLineNumber() -> Int? {
+    guard let (offset, line) = counted, at > offset, at <= bytes.count else { return counted?.line }
+    counted = (at, line + bytes[offset..<at].count { $0 == newlineByte })
+    return counted?.line
+  }
+
+  mutating func consumeByteIfPresent(_ byte: UInt8) -> Bool {
+    guard peek == byte else { return false }
+    at += 1
+    return true
+  }
 
   /// Skips blanks, line continuations and comments.
   mutating func skipBlanks() {
