@@ -23,7 +23,8 @@ import Testing
     arguments: [
       "touch g; cp -i f g", "rm -i f", "touch -d noon f", "ls -i", "sed -z p f", "sort -M f", "uniq f g", "seq -f %g 3",
       "grep -m many a f", "grep --color=always a f", "stat -c %i f", "dd if=f conv=ucase", "find -perm 644", "id -ug",
-      "find -maxdepth x", "mkdir -m bad d", "read -d x a <f", "set -k", "timeout -s BAD 1 true", "whoami root",
+      "find -maxdepth x", "mkdir -m bad d", "read -N 1 a <f", "printf '%(%Y)T' -1", "set -k", "timeout -s BAD 1 true",
+      "whoami root",
     ])
   func notImplemented(command: String) {
     let run = ShellRunner.run("echo a >f; " + command)

@@ -9,12 +9,12 @@ enum DistributionTools {
   static let busybox = everywhere.union(inEveryBusybox).union(restOfBusyboxImage)
   static let alpine = everywhere.union(inEveryBusybox).union(restOfAlpine)
   static let debian = everywhere.union(restOfDebian)
-  static let bashBuiltins = names("compgen declare dirs disown mapfile popd pushd readarray typeset")
+  static let bashBuiltins = names("compgen dirs disown")
 
   private static let everywhere = names(
     """
     add-shell blkdiscard blkid blockdev chgrp chpasswd chroot cksum cmp comm dmesg dnsdomainname expand factor
-    fallocate findfs flock fold fsck fstrim getopt getty groups hostid install ionice ipcrm ipcs killall5 link linux32
+    fallocate findfs flock fold fsck fstrim getopt getty groups hostid ionice ipcrm ipcs killall5 link linux32
     linux64 logger login losetup mesg mkfifo mknod mkswap mountpoint nice nologin nsenter od passwd pivot_root
     remove-shell renice reset run-parts setpriv setsid sha1sum sha512sum shred shuf split stty su sum swapoff swapon
     switch_root truncate umount unexpand unlink unshare

@@ -121,6 +121,10 @@ extension Applet {
           R|RAW-CONTROL-CHARS r|raw-control-chars S|chop-long-lines u U w W X|no-init ~|tilde mouse h= j= P|prompt=
           p|pattern= x|tabs= y= z|window=
           """)
+    case .install:
+      ToolSyntax(
+        "d|directory D g|group= m|mode= o|owner= t|target-directory= T|no-target-directory",
+        ignored: "c C|compare v|verbose", notModelled: "b backup p preserve-timestamps s strip S suffix")
     case .ln:
       ToolSyntax(
         "s|symbolic no-dereference|n r|relative " + Self.transferOptions, ignored: "L|logical P|physical",

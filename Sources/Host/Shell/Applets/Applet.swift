@@ -10,7 +10,7 @@ enum Applet: String, CaseIterable, Sendable {
   case sha256sum, sleep, sort, stat, sync, tac, tail, tee, test, touch, tr, tty, uname, uniq, usleep, wc, whoami, id,
     xargs, yes
   case addgroup, adduser, groupadd, useradd, envsubst, htpasswd, sudo, sysctl, tar, watch
-  case arch, diff, gunzip, gzip, jq, less, more, zcat
+  case arch, diff, gunzip, gzip, install, jq, less, more, zcat
   case bracket = "["
 
   static let names: [String] = allCases.map(\.rawValue)
@@ -105,6 +105,7 @@ enum Applet: String, CaseIterable, Sendable {
     case .gunzip, .gzip, .zcat: GzipApplet.start(&invocation)
     case .head: HeadFilter.start(&invocation)
     case .id: InfoPrintingApplets.runId(&invocation)
+    case .install: InstallApplet.start(&invocation)
     case .jq: JQFilter.start(&invocation)
     case .less, .more: PagerApplet.start(&invocation)
     case .ln: FileTransferApplets.runLn(&invocation)

@@ -3,7 +3,11 @@ import SimBase
 /// The `cp`, `mv` and `ln` applets, which take sources and a target.
 enum FileTransferApplets {
   static func runCp(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
-    forEachSourceAndTarget(invocation.operands, invocation: &invocation) {
+    if invocation.operands.count == 2, ["/dev/null", "/dev/stdin"].contains(invocation.operands[0]) {
+      // Only a redirection can open a device.
+      return .run(["sh", "-c", #"cat <"$1" >"$2""#, "cp"] + invocation.operands, nil)
+    }
+    return forEachSourceAndTarget(invocation.operands, invocation: &invocation) {
       invocation, source, target throws(FileError) in
       if invocation.options.hasOption("parents") {
         try invocation.files.makeDirectory(

@@ -59,6 +59,10 @@ enum PrintfApplet {
         value = 0
       }
       invocation.sink.out += spec.formatInteger(value ?? 0)
+    case "(":
+      invocation.sink.writeError("printf: %(…)T is not modelled; use `date`")
+      status = 1
+      return false
     default:
       let word = arguments.popFirst() ?? "0"
       if Double(word) == nil && !word.isEmpty {

@@ -27,7 +27,7 @@ enum ShellBuiltin: String, CaseIterable, Sendable {
     case .pushd: ToolSyntax(notModelled: "n", maxOperands: 1)
     case .popd: ToolSyntax(notModelled: "n", maxOperands: 0)
     case .jobs: ToolSyntax("p l", ignored: "r", notModelled: "n s x", maxOperands: 0)
-    case .read: ToolSyntax("r s a= p= t= n# u#", ignored: "e", notModelled: "d i N")
+    case .read: ToolSyntax("r s a= d= p= t= n# u#", ignored: "e", notModelled: "i N")
     case .shopt: ToolSyntax("s u q o", notModelled: "p")
     case .timeout:
       ToolSyntax(

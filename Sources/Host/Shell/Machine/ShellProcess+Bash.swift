@@ -92,9 +92,12 @@ extension ShellTask {
     variables.set("SECONDS", to: String((variables["SECONDS"].flatMap { Int64($0) } ?? 0).saturatingAdd(elapsed)))
   }
 
-  /// Sets a variable until the frames that are pushed next have run.
-  mutating func setTemporarily(_ name: String, to value: String) {
+  /// Puts a value at the front of an array such as `FUNCNAME`, until the frames that are pushed next have run.
+  ///
+  /// **Differs from bash:** it keeps only the eight innermost values, and a function adds none to `BASH_SOURCE`.
+  mutating func pushOntoCallStack(named name: String, _ value: String, above outermost: [String] = []) {
     frames.append(.restoreVariables([SavedVariable(name: name, variable: variables.snapshotOfVariable(name))]))
-    variables.set(name, to: value)
+    let outer = variables.array(named: name).elements.values
+    variables.setArray(name, to: ShellArray([value] + (outer.isEmpty ? outermost : outer).prefix(7)))
   }
 }

@@ -9,7 +9,9 @@ extension ShellProcess {
     let name = arguments[0]
     task.title = arguments.joined(separator: " ")
     if !skippingFunctions, let function = task.functions[name] {
-      if task.options.isBash { task.setTemporarily("FUNCNAME", to: name) }
+      if task.options.isBash {
+        task.pushOntoCallStack(named: "FUNCNAME", name, above: task.variables["BASH_SOURCE"] == nil ? [] : ["main"])
+      }
       task.frames += [.call(positional: task.positional, locals: []), .begin(function.body)]
       task.positional = Array(arguments.dropFirst())
       return

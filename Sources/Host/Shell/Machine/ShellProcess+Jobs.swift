@@ -13,7 +13,7 @@ extension ShellProcess {
       return recordCommandExitStatus(&task, exitStatus: 2, context: &context)
     }
     let script = context.parseScriptIntoFrame(text, options: task.options, firstLine: 1)
-    if task.options.isBash { task.setTemporarily("BASH_SOURCE", to: path) }
+    if task.options.isBash { task.pushOntoCallStack(named: "BASH_SOURCE", path) }
     task.frames.append(.sourced(positional: arguments.count > 1 ? task.positional : nil))
     if arguments.count > 1 { task.positional = Array(arguments.dropFirst()) }
     task.status = 0

@@ -240,6 +240,8 @@ struct PendingReadBuiltin: Sendable {
   var names: [String]
   var target: Target = .variables
   var isRaw = false
+  /// The byte that ends the input, if `read -d` names another than the line feed.
+  var delimiter: UInt8?
   /// The file descriptor to read, which `read -u` sets.
   var descriptor: Int = 0
   /// The number of bytes after which `read -n` returns.

@@ -340,9 +340,9 @@ struct WordExpander {
   }
 
   /// Returns the positions that `${name:offset:length}` selects among `count` characters or values.
-  private mutating func expandRange(offset: ShellWord, length: ShellWord?, count: Int) throws(ExpansionError) -> Range<
-    Int
-  > {
+  private mutating func expandRange(offset: ShellWord, length: ShellWord?, count: Int)
+    throws(ExpansionError) -> Range<Int>
+  {
     var end = Int64(count)
     let start = try evaluateArithmetic(try expandText(offset))
     let from = min(max(start < 0 ? end + start : start, 0), end)

@@ -52,10 +52,9 @@ extension ShellParser {
     }
     guard let first = try parseWord() else { throw unexpectedTokenError() }
     if let text = first.bareText, text.count == 2, text.hasPrefix("-"), let operand = try parseConditionOperand() {
-      guard isBash, text == "-v", let name = operand.bareText, isVariableName(name) else {
+      guard isBash, text == "-v", let ifSet = operand.expansionIfVariableIsSet else {
         return makeTestCommand([first, operand.quoted])
       }
-      let ifSet = ParameterExpansion(name: name, operation: .ifSet(ShellWord(text: "set"), colon: false))
       return makeTestCommand([ShellWord(text: "-n"), ShellWord(parts: [.parameter(ifSet, isQuoted: true)])])
     }
     skipConditionBlanks()
@@ -187,6 +186,19 @@ extension ShellParser {
 extension ShellWord {
   /// Creates a word with one unquoted text part.
   init(text: String) { parts = [.text(text, isQuoted: false)] }
+
+  /// The expansion `${WORD+set}`, if this word is `name` or `name[key]`.
+  fileprivate var expansionIfVariableIsSet: ParameterExpansion? {
+    guard case .text(let start, _)? = parts.first else { return nil }
+    let name = String(start.prefix { $0 != "[" })
+    guard isVariableName(name) else { return nil }
+    var expansion = ParameterExpansion(name: name, operation: .ifSet(ShellWord(text: "set"), colon: false))
+    if name == start { return parts.count == 1 ? expansion : nil }
+    var key: [WordPart] = [.text(String(start.dropFirst(name.count + 1)), isQuoted: true)] + parts.dropFirst()
+    guard case .text(let end, _) = key.removeLast(), end.hasSuffix("]") else { return nil }
+    expansion.selection = .element(ShellWord(parts: key + [.text(String(end.dropLast()), isQuoted: true)]))
+    return expansion
+  }
 
   /// This word as if it were written in double quotes, so that its expansion is not split into fields.
   var quoted: ShellWord {
