@@ -212,7 +212,8 @@ extension LabModel {
       "laptop_docker restart \(node)", "swarmlab exec \(node) systemctl restart docker",
       "swarmlab chaos cut \(node) --for 20s", "swarmlab chaos freeze \(node) --for 20s",
     ]
-    return [ways[chosenBy: action.variant], Self.settle]
+    // A manager that returns with a higher term and a shorter log can spoil several elections in a row.
+    return [ways[chosenBy: action.variant], "swarmlab clock advance 10m"]
   }
 
   private mutating func toggleSlowNode(_ action: WalkAction) -> [String]? {
