@@ -36,6 +36,11 @@ import Testing
     #expect(result.status == 2 && result.err.contains("process substitution is not modelled"))
   }
 
+  @Test func declareRefusesToListVariables() {
+    let result = Self.run("declare -a")
+    #expect(result.status == 2 && result.err.contains("not modelled"))
+  }
+
   @Test func aSavedPromptKeepsItsArrays() {
     let first = Self.run(#"a=(x "it's y"); a[5]=z; declare -A m=(["a b"]=1 [']']=2)"#)
     let second = Self.run(first.shell.restoringScript + #"echo "${a[1]}" ${!a[@]} ${m["a b"]} ${#m[@]}"#)

@@ -5,7 +5,9 @@ enum FileTransferApplets {
   static func runCp(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
     if invocation.operands.count == 2, ["/dev/null", "/dev/stdin"].contains(invocation.operands[0]) {
       // Only a redirection can open a device.
-      return .run(["sh", "-c", #"cat <"$1" >"$2""#, "cp"] + invocation.operands, nil)
+      let keepsExistingFile = ["i", "n", "u"].contains { invocation.options.hasOption($0) }
+      let script = (keepsExistingFile ? #"[ -e "$2" ] || "# : "") + #"cat <"$1" >"$2""#
+      return .run(["sh", "-c", script, "cp"] + invocation.operands, nil)
     }
     return forEachSourceAndTarget(invocation.operands, invocation: &invocation) {
       invocation, source, target throws(FileError) in

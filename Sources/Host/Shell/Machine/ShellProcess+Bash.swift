@@ -9,6 +9,10 @@ extension ShellProcess {
     -> Int
   {
     guard options.hasOption("f") || options.hasOption("F") else {
+      if options.operands.isEmpty {
+        writeError("declare: listing variables is not modelled; use `set` or `env`", task: task, context: &context)
+        return 2
+      }
       declareLocal(options, task: &task)
       return 0
     }
@@ -49,7 +53,7 @@ extension ShellProcess {
     let name = arguments[2]
     // The full stop protects the output's last line feeds.
     let words = arguments.dropFirst(3).map(shellQuoted).joined(separator: " ")
-    return "\(name)=$(printf \(words); printf .); \(name)=${\(name)%.}"
+    return "if \(name)=$(printf \(words) && printf .); then \(name)=${\(name)%.}; else false; fi"
   }
 
   /// Sets `BASH_REMATCH` if the command is the test that `[[ TEXT =~ REGEX ]]` was translated to.
