@@ -61,6 +61,19 @@ struct Ban: Sendable, CustomStringConvertible {
     }
   }
 
+  /// Without optimisation, Swift 6.3 releases a large yielded value after it has freed the accessor's frame.
+  @Test("no source has a `_read` accessor, with which the quick build reads freed memory")
+  func noSourceHasAReadAccessor() throws {
+    let ban = Ban("_read", pattern: #"\b_read\b"#, instead: "`get`, or `unsafeAddress` with `CopyOnWriteBox.address`")
+    let isFound = try ban.finder()
+    #expect(isFound("var engine: Engine { _read { yield box.value } }"))
+    for file in Repository.swift {
+      for (number, line) in file.code.enumerated() where isFound(line) {
+        Issue.record("\(file):\(number + 1): \(line.trimmed): write \(ban.instead) instead")
+      }
+    }
+  }
+
   @Test("simulated modules iterate over no Dictionary or Set, whose order changes from process to process")
   func unorderedWalks() throws {
     for file in Repository.swift where file.isSimulated {

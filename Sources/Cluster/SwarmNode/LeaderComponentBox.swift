@@ -14,7 +14,7 @@ struct LeaderComponentBox: Sendable {
   init(_ components: LeaderComponents) { box = CopyOnWriteBox(components) }
 
   var value: LeaderComponents {
-    _read { yield box.value }
+    unsafeAddress { box.address }
     _modify {
       isIdle = false
       yield &box.value

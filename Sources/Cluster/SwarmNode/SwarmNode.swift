@@ -134,7 +134,7 @@ public struct SwarmNode: Sendable {
 
   /// The node's Docker engine.
   public internal(set) var engine: Engine {
-    _read { yield docker.value }
+    unsafeAddress { docker.address }
     _modify { yield &docker.value }
   }
   /// The node's swarm state, as `docker info` shows it.

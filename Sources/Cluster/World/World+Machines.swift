@@ -42,7 +42,7 @@ extension World {
   mutating func createClientMachine() {
     if hasLaptop { return }
     let network = DockerNetworkForLabMachines(of: plan.nodes)
-    let nodes = hosts.map { (host: $0, plan: plan.nodes[$0.index], isUp: isPoweredOn($0)) }
+    let nodes = (plan.isComposed ? [] : hosts).map { (host: $0, plan: plan.nodes[$0.index], isUp: isPoweredOn($0)) }
     let laptop = addMachine(
       WorldConfiguration.NodeConfiguration(
         name: "laptop", ip: network.gateway.description, daemon: plan.machineDefaults))
@@ -166,6 +166,11 @@ extension World {
 
   private mutating func switchOnMachine(representedBy container: ContainerID) {
     guard let known = self[laptop].engine.container(container) else { return }
+    if plan.isComposed, fleet.machines[container] == nil, let host = nodeAwaiting(known) {
+      fleet.machines[container] = host
+      adoptIPAddress(for: host, fromNodeContainer: known)
+      return applyFiles(of: container, to: host)
+    }
     if let host = fleet.machines[container] {
       fleet.off.removeAll { $0 == host }
       if nodeSlots[host].isRewired || known.endpoints.first?.settings?.value.address != nil {
@@ -182,9 +187,25 @@ extension World {
     node.daemon = self[laptop].engine.machineFlags(of: container)?.flags ?? plan.machineDefaults
     let host = addMachine(node)
     fleet.machines[container] = host
+    applyFiles(of: container, to: host)
+  }
+
+  /// Returns the node that has one of a container's names, and no container yet.
+  private func nodeAwaiting(_ container: Container) -> HostID? {
+    let names: [String?] = [container.name, container.config.value.labels[Engine.nodeAliasLabel]]
+    return machines.first { names.contains(plan.nodes[$0.index].name) && fleet.container(of: $0) == nil }
+  }
+
+  /// Returns the machine whose container has this second name.
+  func machine(withAlias name: String) -> HostID? {
+    hasLaptop ? self[laptop].engine.nodeContainer(withAlias: name).flatMap { fleet.machines[$0] } : nil
+  }
+
+  /// Gives a machine its container's mounts, and restarts its engine if a `daemon.json` among them changes its flags.
+  private mutating func applyFiles(of container: ContainerID, to host: HostID) {
     refreshNodeFiles(of: host, shownIn: container)
-    // Restart the engine if the container's mounts supplied a `daemon.json` that changes its flags.
-    if (try? node.daemon.mergingConfigFile(from: self[host].engine.machineFiles)) == node.daemon { return }
+    let flags = plan.nodes[host.index].daemon
+    if (try? flags.mergingConfigFile(from: self[host].engine.machineFiles)) == flags { return }
     switchOff(host, gracefully: true)
     startMachine(host)
   }

@@ -44,71 +44,6 @@ public struct World: Sendable {
     case news(NetworkProgramID, NetworkProgramEvent)
   }
 
-  /// All nodes, indexed by host ID. Each node is stored by reference, so that copies of the simulation share the nodes
-  /// that have not changed.
-  struct NodeSlots: Sendable {
-    private var places: [CopyOnWriteBox<NodeSlot>] = []
-    /// The nodes modified since the last call of `drainModifiedHosts()`, in the order of their first modification. A
-    /// node is listed here exactly when its `isTouched` flag is set.
-    private var touched: [HostID] = []
-    private var isTouched: [Bool] = []
-
-    subscript(host: HostID) -> NodeSlot {
-      _read { yield places[host.index].value }
-      _modify {
-        if !isTouched[host.index] {
-          isTouched[host.index] = true
-          touched.append(host)
-        }
-        yield &places[host.index].value
-      }
-    }
-
-    mutating func appendSlot(_ slot: NodeSlot) {
-      places.append(CopyOnWriteBox(slot))
-      touched.append(HostID(isTouched.count))
-      isTouched.append(true)
-    }
-
-    mutating func markAllModified() {
-      touched = places.indices.map { HostID($0) }
-      isTouched = Array(repeating: true, count: places.count)
-    }
-
-    mutating func drainModifiedHosts() -> [HostID] {
-      defer { touched = [] }
-      for host in touched { isTouched[host.index] = false }
-      return touched
-    }
-  }
-
-  /// A node, its open API requests, and the run loop's state for it.
-  struct NodeSlot: Sendable {
-    var node: SwarmNode
-    var service: EngineAPIServer
-    /// The time of the node's earliest scheduled wake-up. Another wake-up is scheduled only if the node needs to wake
-    /// before this time.
-    var scheduledWakeTime: Instant?
-    /// How many times the machine has been restarted. A disk sync carries this number, so that a sync that began before
-    /// a crash can be ignored.
-    var boot: UInt32 = 0
-    /// Whether the node's processes are suspended.
-    var isFrozen = false
-    /// Whether the node is shutting down and refuses new requests.
-    var isStopping: Bool = false
-    /// The events that arrived while the node was frozen.
-    var deferredEvents: [EventQueuedWhileFrozen] = []
-    /// Whether the machine stays powered on while its Docker engine is stopped. This is also true while the engine is
-    /// still stopping.
-    var runsWithoutEngine: Bool = false
-    /// Whether `docker network connect` or `disconnect` was run on this node's container while the node was off. The
-    /// node may then need a new IP address when it starts.
-    var isRewired: Bool = false
-    /// The node's files as they were last copied into the container that represents the node. Nil if the node has no
-    /// such container.
-    var filesInView: FileTree?
-  }
-
   /// The current virtual time.
   public internal(set) var now = Instant.zero
   /// How many events have been handled.
@@ -287,9 +222,11 @@ public struct World: Sendable {
   /// Returns a copy of a node.
   public func node(_ host: HostID) -> SwarmNode { nodeSlots[host].node }
   /// Gives read-only access to a node without copying it.
-  public subscript(host: HostID) -> SwarmNode { _read { yield nodeSlots[host].node } }
+  public subscript(host: HostID) -> SwarmNode { unsafeAddress { nodeSlots.address(ofNode: host) } }
   /// Returns the node with this name; nil if there is none.
-  public func host(named name: String) -> HostID? { hosts.first { plan.nodes[$0.index].name == name } }
+  public func host(named name: String) -> HostID? {
+    hosts.first { plan.nodes[$0.index].name == name } ?? machine(withAlias: name)
+  }
   /// Returns whether packets pass between two nodes.
   public func canExchangePackets(between a: HostID, and b: HostID) -> Bool {
     network.canExchangePackets(between: a, and: b)
@@ -506,7 +443,6 @@ public struct World: Sendable {
       body(&slot, now, &out)
       slot.resumeOpenRequests(at: now, into: &out)
     }
-    // Borrow through `self`: with `sites[host].node`, Swift 6.3 debug builds end the borrow before the engine is read.
     if self[host].engine.hasRegistryCalls { answerRegistryCalls(from: host, into: &out) }
     if self[host].engine.hasEndpointEvents { applyEndpointEvents(of: host) }
     if self[host].engine.hasChanges { wakeProbes(afterChangesAt: host) }

@@ -33,6 +33,8 @@ public struct WorldConfiguration: Sendable {
   public var nodes: [NodeConfiguration]
   /// The size, architecture and Docker version of the laptop, which machines that are added later inherit.
   public var machineDefaults: DaemonFlags = DaemonFlags()
+  /// Whether Compose creates the nodes' containers on the laptop. Each takes over the node of its name when it starts.
+  public var isComposed: Bool = false
   /// The one-way latency of a link.
   public var linkLatency = Duration.microseconds(50)
   /// The maximum random amount by which a link's latency is above or below `linkLatency`.

@@ -9,8 +9,13 @@ public struct CopyOnWriteBox<Value: Sendable>: Sendable {
 
   public init(_ value: Value) { storage = [value] }
 
-  /// The boxed value, read and mutated in place without copying. In unspecialized code, a `_read` accessor would copy
-  /// the value, and a `_modify` accessor would allocate.
+  /// The address of the value, for the `unsafeAddress` accessor of a property that forwards to this box. It is valid
+  /// only while the box is alive and unchanged, which the compiler ensures in such an accessor.
+  @inline(__always)
+  public var address: UnsafePointer<Value> { storage.firstElementAddress }
+
+  /// The boxed value, read and mutated in place. A getter would copy it, and in unspecialized code a `_modify` accessor
+  /// would allocate.
   public var value: Value {
     unsafeAddress { storage.firstElementAddress }
     unsafeMutableAddress {

@@ -28,7 +28,7 @@ extension SimNetwork {
 
     /// Accesses one end of the connection: the client's end if `isDialler` is true, and the server's end otherwise.
     subscript(isDialler: Bool) -> ConnectionEnd {
-      _read { if isDialler { yield dialler } else { yield acceptor } }
+      get { isDialler ? dialler : acceptor }
       _modify { if isDialler { yield &dialler } else { yield &acceptor } }
     }
   }

@@ -56,7 +56,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
 
   /// The network events that have not yet been added to the simulation's event queue. After each call into the network,
   /// the simulation takes these events and clears the list.
-  public var schedule: [ScheduledEvent] { _read { yield transport.schedule } }
+  public var schedule: [ScheduledEvent] { transport.schedule }
   /// The maximum number of messages in flight in one direction.
   public static var window: Int { 256 }
   /// How long a connection with undelivered messages may make no progress before it times out.

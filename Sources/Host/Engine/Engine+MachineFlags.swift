@@ -12,12 +12,7 @@ extension Engine {
     guard let daemon = disk.numbers[id].flatMap(nodeDaemon), let settings = container(id)?.config.value else {
       return nil
     }
-    var own: [String] = daemon.flags
-    if daemon.usesDefaultHosts, !settings.generatesDindCertificates { own.append("--host=tcp://0.0.0.0:2375") }
-    let variable: String = DaemonFlags.minimumAPIVariable + "="
-    if let entry = settings.env.last(where: { $0.hasPrefix(variable) }) {
-      own.append(DaemonFlags.argument(forMinimumAPIVersion: String(entry.dropFirst(variable.count))))
-    }
+    let own: [String] = DaemonFlags.arguments(of: daemon, image: settings.image, variables: settings.env)
     let base: [String] = config.daemon.arguments + DaemonFlags.arguments(ofDindImage: settings.image)
     do { return (try DaemonFlags(arguments: (base + own).withoutOverriddenMachineFlags, isLenient: true), nil) } catch {
       return ((try? DaemonFlags(arguments: base.withoutOverriddenMachineFlags)) ?? config.daemon, error)
@@ -36,15 +31,22 @@ extension Engine {
   }
 }
 
-extension ContainerConfig {
-  /// Whether the entry point of `docker:dind` serves the API with TLS, which it does by default from version 19.03.
-  fileprivate var generatesDindCertificates: Bool {
-    let major = (try? ImageReference(image))?.tag.flatMap { Int($0.prefix(while: \.isNumber)) }
-    return major ?? .max >= 19 && env.contains { $0.hasPrefix("DOCKER_TLS_CERTDIR=") && !$0.hasSuffix("=") }
-  }
-}
-
 extension DaemonFlags {
+  /// Returns the arguments that `dockerd` gets in a container of `docker:dind` with these `NAME=value` variables.
+  public static func arguments(of daemon: DockerdInvocation, image: String, variables: [String]) -> [String] {
+    // The image's entry point serves the API with TLS by default from version 19.03.
+    let major = (try? ImageReference(image))?.tag.flatMap { Int($0.prefix(while: \.isNumber)) }
+    let usesTLS =
+      major ?? .max >= 19 && variables.contains { $0.hasPrefix("DOCKER_TLS_CERTDIR=") && !$0.hasSuffix("=") }
+    var arguments: [String] = daemon.flags
+    if daemon.usesDefaultHosts, !usesTLS { arguments.append("--host=tcp://0.0.0.0:2375") }
+    let prefix: String = minimumAPIVariable + "="
+    if let entry = variables.last(where: { $0.hasPrefix(prefix) }) {
+      arguments.append(argument(forMinimumAPIVersion: String(entry.dropFirst(prefix.count))))
+    }
+    return arguments
+  }
+
   /// The TCP ports on which other machines reach the Engine API without TLS.
   public var plainAPIPorts: [UInt16] {
     if settings.isFlagEnabled("tls") || settings.isFlagEnabled("tlsverify") { return [] }

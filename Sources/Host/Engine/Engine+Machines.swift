@@ -202,6 +202,15 @@ extension Engine {
     return adopted
   }
 
+  /// The label that gives a node's container a second name, such as that of its Compose service.
+  public static let nodeAliasLabel: String = "swarmlab.node.alias"
+
+  /// Returns the laptop's oldest container that has this second name.
+  public func nodeContainer(withAlias name: String) -> ContainerID? {
+    guard config.hostsMachines else { return nil }
+    return disk.containers.values.first { $0.config.value.labels[Self.nodeAliasLabel] == name }?.id
+  }
+
   /// The image of the containers that represent lab nodes.
   public static let machineImage = "docker:dind"
 }

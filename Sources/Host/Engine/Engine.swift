@@ -121,6 +121,7 @@ public struct Engine: Sendable {
     if let id = ContainerID(text), let number = disk.numbers[id] { return number }
     let name = text.hasPrefix("/") ? String(text.dropFirst()) : text
     if let number = disk.names[name] ?? disk.links[name].flatMap({ disk.numbers[$0] }) { return number }
+    if let number = nodeContainer(withAlias: name).flatMap({ disk.numbers[$0] }) { return number }
     guard let lowest = ContainerID(lowestWithPrefix: text) else { throw .noSuchContainer(text) }
     var found: ContainerNumber?
     for (id, number) in disk.numbers.entries(from: lowest) {

@@ -7,6 +7,8 @@ public struct DockerdInvocation: Sendable, Equatable {
   public let flags: [String]
   /// Whether the image's entry point adds its own `--host` flags. It does so unless the command names `dockerd`.
   public let usesDefaultHosts: Bool
+  /// Whether a shell script starts it.
+  public private(set) var isInScript: Bool = false
 
   private static let entryPoint: String = "dockerd-entrypoint.sh"
   /// Programs that run their arguments as a command.
@@ -28,6 +30,7 @@ public struct DockerdInvocation: Sendable, Equatable {
     {
       flags = found.flags.map { $0.replacing(String(ScriptOutline.computedPart), with: "$…") }
       usesDefaultHosts = found.usesDefaultHosts
+      isInScript = true
     } else {
       return nil
     }

@@ -100,9 +100,10 @@ public struct SwarmTask: StoreObject {
 
   public init() {}
 
-  /// The task's spec. It is returned through a `_read` accessor to avoid a costly copy.
+  /// The task's spec. The getter is inlined, so that reading one field does not copy the others.
+  @inline(__always)
   public var spec: TaskSpec {
-    _read { if let attachmentSpec { yield attachmentSpec.value } else { yield serviceSpec.value.task } }
+    if let attachmentSpec { attachmentSpec.value } else { serviceSpec.value.task }
   }
 
   /// The time at which the task's status was last stored. The task reaper sorts tasks by this time. Restart policies

@@ -28,9 +28,7 @@ extension SwarmNode {
   /// Reloads the daemon's configuration from `daemon.json`, as `dockerd` does on SIGHUP.
   public mutating func reloadDaemonConfiguration(with flags: DaemonFlags, at now: Instant) {
     do throws(DaemonFlags.ConfigurationError) {
-      let installed = try flags.withInstalledVersion(in: engine.machineFiles)
-      // If this is merged into one expression with the next line, Swift 6.3 releases the flags twice.
-      let fresh = try installed.mergingConfigFile(from: engine.machineFiles)
+      let fresh = try flags.withInstalledVersion(in: engine.machineFiles).mergingConfigFile(from: engine.machineFiles)
       handleHostEvent(.reloaded(engine.config.daemon.withReloadableSettings(from: fresh)), at: now)
     } catch {
       journal.appendEntry(.error("msg=\"Error reloading configuration\" error=\(error.text.goQuoted)"), at: now)

@@ -170,7 +170,7 @@ struct SimulatedConnection: Sendable {
   var inbound = ConnectionSendQueue()
 
   subscript(fromCaller: Bool) -> ConnectionSendQueue {
-    _read { if fromCaller { yield outbound } else { yield inbound } }
+    get { fromCaller ? outbound : inbound }
     _modify { if fromCaller { yield &outbound } else { yield &inbound } }
   }
 }

@@ -11,8 +11,10 @@ import Workloads
 public struct LabConfiguration: Sendable, Equatable {
   /// A virtual node.
   public struct Node: Sendable, Equatable {
-    /// The node's hostname.
+    /// The node's name in the lab.
     public var name: String
+    /// The node's hostname; nil if it is the name.
+    public var hostname: String?
     /// The node's IP address on the simulated network.
     public var address: String
     /// The flags that the node's dockerd starts with.
@@ -35,6 +37,8 @@ public struct LabConfiguration: Sendable, Equatable {
   public var nodes: [Node]
   /// The size, architecture and Docker version of the laptop, which machines that are added later inherit.
   public var machineDefaults: DaemonFlags = DaemonFlags()
+  /// Whether the nodes' containers come from a Compose file (see `WorldConfiguration.isComposed`).
+  public var isComposed: Bool = false
   /// The number of nodes that become managers, or 0 if the nodes form no swarm.
   public var managers: Int
   /// The clock's speed, in virtual seconds per second of wall time.
@@ -81,6 +85,7 @@ public struct LabConfiguration: Sendable, Equatable {
 
   /// Returns a short description of a running lab that has this many machines, including those that its laptop made.
   public func summary(machineCount: Int) -> String {
+    if isComposed, !nodes.isEmpty, machineCount > nodes.count { return "\(machineCount) bare nodes" }
     guard nodes.isEmpty else { return summary }
     if machineCount == 0 { return "only the laptop" }
     return machineCount == 1 ? "the laptop and 1 machine" : "the laptop and \(machineCount) machines"
@@ -120,6 +125,7 @@ extension LabConfiguration {
       $0.field("block", block)
       if let tlsSecret { $0.field("tlsSecret", tlsSecret) }
       if !machineDefaults.arguments.isEmpty { $0.field("machineDefaults", machineDefaults.arguments) }
+      if isComposed { $0.field("composed", true) }
       if isConfined { $0.field("confined", true) }
       if let real { $0.field("real") { real.write(to: &$0) } }
       if catalog.enforcesStartChecks { $0.field("startChecks", true) }
@@ -159,6 +165,7 @@ extension LabConfiguration {
           writer.object {
             $0.field("name", node.name)
             $0.field("address", node.address)
+            if let hostname = node.hostname { $0.field("hostname", hostname) }
             if !node.daemon.arguments.isEmpty { $0.field("dockerd", node.daemon.arguments) }
             if node.labels.isEmpty { return }
             $0.field("labels") { $0.writeValue(.object(node.labels.map { JSON.Field($0.key, .string($0.value)) })) }
@@ -194,6 +201,7 @@ extension LabConfiguration {
         let daemon = try? DaemonFlags(arguments: (node["dockerd"].array ?? []).compactMap(\.string), isLenient: true)
       else { return nil }
       var entry = Node(name: name, address: address, daemon: daemon)
+      entry.hostname = node["hostname"].string
       for label in node["labels"].fields ?? [] { entry.labels[label.key] = label.value.string }
       read.append(entry)
     }
@@ -226,6 +234,7 @@ extension LabConfiguration {
     else { return nil }
     machineDefaults = defaults
     tlsSecret = document["tlsSecret"].string
+    isComposed = document["composed"].bool ?? false
     isConfined = document["confined"].bool ?? false
     format = Int(document["format"].int ?? 1)
     real = RealContainerSettings(document["real"])

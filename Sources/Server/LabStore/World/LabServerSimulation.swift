@@ -40,7 +40,7 @@ package class LabServerSimulation {
   /// The simulation's state as it was last written to disk.
   private var persisted: PersistedWorld
 
-  package final var world: World { _read { yield simulation.world } }
+  package final var world: World { simulation.world }
 
   package init(_ simulation: Simulation, persisted: PersistedWorld = PersistedWorld(nodeCount: 0)) {
     self.simulation = simulation
@@ -54,11 +54,14 @@ package class LabServerSimulation {
   package init(_ plan: LabConfiguration, from stored: PersistedWorld? = nil, epoch: UInt64 = 0, isFormat1: Bool = false)
   {
     let nodes = plan.nodes.map {
-      WorldConfiguration.NodeConfiguration(name: $0.name, ip: $0.address, daemon: $0.daemon)
+      var node = WorldConfiguration.NodeConfiguration(name: $0.name, ip: $0.address, daemon: $0.daemon)
+      node.hostname = $0.hostname
+      return node
     }
     var rng = SeededRNG(seed: plan.seed, label: "epoch/\(epoch)")
     var whole = WorldConfiguration(seed: epoch == 0 ? plan.seed : rng.next(), nodes: nodes)
     whole.machineDefaults = plan.machineDefaults
+    whole.isComposed = plan.isComposed
     whole.authority = plan.authority
     whole.engine = plan.catalog.engine
     if isFormat1 { whole.engine.behaveAsInFormat1() }
@@ -75,7 +78,7 @@ package class LabServerSimulation {
 
   // MARK: Running
 
-  package func now() -> Instant { world.now }
+  package func now() -> Instant { simulation.world.now }
 
   /// Returns when the next event is due, or nil if no event is scheduled.
   package func nextEventTime() -> Instant? { world.nextEventAt }
