@@ -15,8 +15,8 @@ import World
 struct BrokenLab {
   var simulation: Simulation
 
-  init(managers: Int = 1, script: String) throws {
-    let names = (1...managers).map { "manager\($0)" } + ["worker1", "worker2"]
+  init(managers: Int = 1, workers: Int = 2, script: String) throws {
+    let names = (1...managers).map { "manager\($0)" } + (0..<workers).map { "worker\($0 + 1)" }
     let nodes = names.enumerated().map { WorldConfiguration.NodeConfiguration(name: $1, ip: "192.168.99.\(100 + $0)") }
     simulation = try InProcessBackend(nodes, managers: managers, seed: 7, catalog: .init(isStrict: false)).simulation
     for line in script.split(separator: "\n") { try run(String(line)) }

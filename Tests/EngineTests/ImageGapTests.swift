@@ -39,8 +39,8 @@ import Workloads
     #expect(try gaps(ofImage: "registry.example.com/library/nginx") == "")
   }
 
-  @Test("a namesake of an official image says how to make it a copy") func namesakeIsReported() throws {
-    #expect(try gaps(ofImage: "me/nginx").includes("not taken for nginx"))
-    #expect(try !gaps(ofImage: "me/api-gateway").includes("not taken for"))
+  @Test("a namesake is reported as a guess, unless its name is a tutorial's") func namesakeIsReported() throws {
+    #expect(try gaps(ofImage: "me/nginx").includes("guessed to be a copy of nginx"))
+    #expect(try !gaps(ofImage: "me/api-gateway").includes("guessed"))
   }
 }

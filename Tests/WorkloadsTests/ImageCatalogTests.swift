@@ -37,9 +37,9 @@ import Workloads
     "the owner decides whether a name is known, a copy or a namesake",
     arguments: [
       ("nginx", ImageProfile.Match.exact), ("public.ecr.aws/docker/library/nginx", .exact), ("arm64v8/nginx", .exact),
-      ("mcr.microsoft.com/mssql/server", .exact), ("localhost:5000/nginx", .copy), ("me/get-started", .copy),
-      ("me/nginx", .namesake), ("registry.example.com/api-gateway", .namesake), ("me/queue-exporter", .namesake),
-      ("harbor.example/dockerhub/nginx", .copy), ("harbor.example/team/nginx", .namesake), ("mirror/nginx", .namesake),
+      ("mcr.microsoft.com/mssql/server", .exact), ("localhost:5000/nginx", .namesake), ("me/get-started", .copy),
+      ("me/nginx", .namesake), ("registry.example.com/api-gateway", .similar), ("me/queue-exporter", .similar),
+      ("bitnamilegacy/redis", .exact), ("harbor.example/team/nginx", .namesake), ("mirror/nginx", .namesake),
       ("me/server", nil), ("me/shop", nil),
     ])
   func ownerDecidesTheMatch(image: String, expected: ImageProfile.Match?) throws {
@@ -47,9 +47,26 @@ import Workloads
   }
 
   @Test(
-    "a stranger's image with a known last word is a generic server that declares nothing",
-    arguments: ["subicura/whoami:1", "example/api-gateway:1", "me/postgres", "ghcr.io/me/node", "me/docker", "me/kong"])
-  func namesakeIsGeneric(image: String) throws {
+    "a namesake is the program of its name, unless what was read from the image names another",
+    arguments: [
+      ("me/nginx", ["nginx", "-g", "daemon off;"], [], true), ("me/nginx", ["/start.sh"], ["NGINX_VERSION=1.27"], true),
+      ("me/nginx", ["node", "server.js"], [], false), ("me/redis", ["sh", "-c", "exec redis-server"], [], true),
+      ("me/alpine", ["/bin/sh"], [], true), ("me/node", ["node", "server.js"], ["NODE_VERSION=22"], false),
+    ] as [(String, [String], [String], Bool)])
+  func factsOverruleTheName(image: String, command: [String], variables: [String], isOriginal: Bool) throws {
+    #expect(try persona(image).guessedOriginal == String(image.dropFirst("me/".count)))
+    var config = ImageConfig()
+    config.command = command
+    config.env = variables
+    var locked = library
+    locked.imageFacts = [ImageFacts(try ImageReference(image), origin: .registry, config: config)]
+    #expect(try (locked.persona(for: ImageReference(image)).guessedOriginal != nil) == isOriginal)
+  }
+
+  @Test(
+    "a stranger's image with the last word of a tutorial's is a generic server that declares nothing",
+    arguments: ["example/api-gateway:1", "me/accountservice", "me/queue-exporter"])
+  func similarNameIsGeneric(image: String) throws {
     let found = try persona(image)
     #expect(found.usesGenericServer)
     #expect(found.services.isEmpty)

@@ -13,13 +13,21 @@ extension Explanation {
     }
     let head: JSON = [
       "kind": .string(subject.kind), "name": .string(subject.name), "source": .string(evidence.source.rawValue),
-      "healthy": .bool(!findings.contains { $0.isProblem || $0.isOpen }),
+      "healthy": .bool(isHealthy),
       "problems": .int(Int64(findings.count(where: \.isProblem))), "state": .string(diagnosis.state(of: subject)),
       "causes": Self.json(of: findings.flatMap(\.withEffects).map(\.cause.evidence)),
       "findings": .array(findings.indices.map(jsonOfFinding)), "checked": Self.json(of: coverage.checked),
       "notChecked": .array(blindSpots), "injectedFaults": Self.json(of: injectedFaults),
     ]
     return .object((head.fields ?? []) + treatment.jsonFields(manager: evidence.managerName))
+  }
+
+  /// A service that runs in full is healthy whatever befell its earlier tasks, unless more of them are going to fail.
+  private var isHealthy: Bool {
+    findings.filter { $0.isProblem || $0.isOpen }.allSatisfy { finding in
+      subject != .swarm && finding.withEffects.allSatisfy(\.isOfEarlierTasks)
+        && (finding.isOver || treatment.isInOrderAlready)
+    }
   }
 
   private func jsonOfFinding(at index: Int) -> JSON {

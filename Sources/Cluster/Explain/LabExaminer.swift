@@ -208,7 +208,7 @@ final class LabExaminer {
     for (serviceIndex, service) in evidence.services.enumerated() where isOfInterest(service.name) {
       for (index, task) in service.tasks.enumerated() where task.isRunning {
         guard let port = task.listeningPorts?.first ?? service.firstTargetPort, let (host, id) = container(of: task),
-          copy.world[host].engine.hasServer(onPort: port, in: id)
+          copy.world[host].engine.isSilenceAFault(onPort: port, in: id)
         else { continue }
         if probes.count == Self.taskProbeLimit {
           evidence.untestedTaskCount += 1
@@ -231,7 +231,9 @@ final class LabExaminer {
       requests[index].output = result.excerpt
     }
     // The lab answers 501 where it does not model a program's configuration.
-    let isUnmodelled: (ObservedRequest) -> Bool = { $0.outcome == .answered(status: 501) }
+    let isUnmodelled: (ObservedRequest) -> Bool = { [evidence] in
+      $0.outcome == .answered(status: 501) || evidence.isRefusedOnlyByModel($0)
+    }
     evidence.requests = requests.filter { !isUnmodelled($0) }
     evidence.unanswered += requests.filter(isUnmodelled).map {
       "\($0.service) at port \($0.port), which needs what the lab does not model"

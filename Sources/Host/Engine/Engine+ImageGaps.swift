@@ -1,5 +1,4 @@
 import EngineTypes
-import ImageCatalog
 import SimBase
 import SimServers
 import Workloads
@@ -8,24 +7,6 @@ import Workloads
 extension Engine {
   func imageGaps(of containerNumber: ContainerNumber) -> [String] {
     [guessedImageGap(of: containerNumber), ipv6HealthCheckGap(of: containerNumber)].compactMap { $0 }
-  }
-
-  /// A registry outside the lab may hold a program of the user's under the name of a known one, and the reverse.
-  private func guessedImageGap(of containerNumber: ContainerNumber) -> String? {
-    let container = disk.containers[existing: containerNumber]
-    guard let reference = try? ImageReference(container.config.value.image),
-      let profile = ImageCatalog.profile(for: reference), profile.match != .exact, !profile.name.contains("/"),
-      ImageCatalog.profile(for: profile.name)?.model.base != nil,
-      let image = disk.images[container.image], !image.isLocallyCreated,
-      !config.library.value.userPersonas.contains(where: { $0.name == image.persona })
-    else { return nil }
-    if profile.match == .namesake {
-      let isGeneric = image.persona == reference.familiarName
-      return isGeneric ? "its image is not taken for \(profile.name); for a copy, write a persona with `from:`" : nil
-    }
-    let isOutside = reference.domain.contains(".") && reference.domain.contains(where: \.isLetter)
-    guard isOutside, reference.domain != "docker.io", image.persona == profile.name else { return nil }
-    return "its image is guessed to be a copy of \(profile.name); if it is not, give it a persona"
   }
 
   /// Alpine's wget takes `::1` for localhost, and does not fall back to IPv4. The lab has no IPv6.

@@ -1,4 +1,5 @@
 import SimBase
+import SimServers
 import SimSockets
 import Workloads
 
@@ -12,8 +13,13 @@ extension Engine {
     return listeningPorts(of: number).filter { $0.transport == .tcp }.map(\.number)
   }
 
-  /// Returns whether a modelled server has a container's port. A command such as `nc -l` owes nobody an answer.
-  package func hasServer(onPort port: UInt16, in id: ContainerID) -> Bool {
-    disk.numbers[id].flatMap { indexOfServer(listeningOn: ContainerPort(port), of: $0) } != nil
+  /// Returns whether silence on a container's port would show a fault of its server. A command such as `nc -l` owes nobody
+  /// an answer. A model without a protocol is always silent, where the real server is silent only when it hangs.
+  package func isSilenceAFault(onPort port: UInt16, in id: ContainerID) -> Bool {
+    guard let number = disk.numbers[id], let index = indexOfServer(listeningOn: ContainerPort(port), of: number) else {
+      return false
+    }
+    return serversAndWorkers(of: number)[index].server != .opaque || memory.running[existing: number].hungAt != nil
+      || disk.containers[existing: number].state.status == .paused
   }
 }

@@ -201,7 +201,7 @@ extension Engine {
   }
 
   /// Network commands that read their standard input.
-  private static let stdinCommands = ["nc", "redis-cli", "telnet"]
+  private static let stdinCommands = ["keydb-cli", "nc", "redis-cli", "telnet", "valkey-cli"]
 
   /// Returns the engine's ID for a running network command, such as `curl`. `owner` is the process that started the
   /// command, and `external` is that process's own ID for the command.

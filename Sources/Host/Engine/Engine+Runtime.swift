@@ -81,7 +81,7 @@ extension Engine {
       for group in groups { identity.groups.append(try UserIdentity.resolveGroupID(group, in: files)) }
       return identity
     } catch {
-      if persona(of: containerNumber).value.runsAnything { return UserIdentity() }
+      if !persona(of: containerNumber).value.hasKnownContents { return UserIdentity() }
       switch error {
       case .user(let name): throw .unknownUser(name)
       case .group(let name): throw .unknownGroup(name)

@@ -31,6 +31,7 @@ extension Engine {
     let isSubstituted = memory.running[existing: containerNumber].substitutions.startReason != nil
     let usesGenericServer = persona.usesGenericServer || (persona.services.isEmpty && isSubstituted)
     if persona.services.isEmpty, !usesGenericServer { return }
+    defer { if persona.guessedOriginal != nil { addServersForWrongGuess(to: containerNumber) } }
     if let config = parseReverseProxyConfig(of: containerNumber) {
       return memory.running[existing: containerNumber].services = persona.reverseProxyServices(
         for: adaptedToCapturedSwarm(config, in: containerNumber), isFromConfigReload: isReloading)
@@ -156,7 +157,7 @@ extension Engine {
 
 extension [ContainerServiceDefinition] {
   /// Adds a generic HTTP server on each of these TCP ports that has no server yet.
-  fileprivate mutating func addFallbackHTTPServers(on ports: [ContainerPort]) {
+  mutating func addFallbackHTTPServers(on ports: [ContainerPort]) {
     for port in ports where port.transport == .tcp && !contains(where: { $0.port == port }) {
       append(ContainerServiceDefinition(port.number, WellKnownImageServers.fallbackPage))
     }
@@ -165,7 +166,7 @@ extension [ContainerServiceDefinition] {
 
 extension ContainerConfig {
   /// The local ports that the health check connects to, as in `localhost:8080/health` or `nc -z 127.0.0.1 $PORT`.
-  fileprivate var portsOfHealthCheck: [ContainerPort] {
+  var portsOfHealthCheck: [ContainerPort] {
     let line = (healthCheck?.command ?? []).joined(separator: " ").replacing("${", with: "$")
     let fields = line.split { " \t/:'\"}?,()".contains($0) }.map(String.init)
     return fields.indices.filter { ["localhost", "127.0.0.1", "0.0.0.0", "$HOSTNAME"].contains(fields[$0]) }.map {

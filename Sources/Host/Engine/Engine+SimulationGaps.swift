@@ -98,7 +98,8 @@ extension Engine {
     -> [UnsimulatedFeature]
   {
     let services = serversAndWorkers(of: containerNumber)
-    if lookUpPersonaReadOnly(of: containerNumber).usesGenericServer, !services.isEmpty {
+    if lookUpPersonaReadOnly(of: containerNumber).usesGenericServer, let first = services.first, first.server != .redis
+    {
       return [.standIn(for: name)]
     }
     let context = programEnvironment(of: containerNumber)

@@ -25,7 +25,8 @@ extension Engine {
       return failAtStart(containerNumber, message: "exec \(folder)\(program): exec format error", exitCode: 255)
     }
     guard var checker = makeStartChecker(for: containerNumber, image: image) else { return }
-    let isEnforced = config.library.value.enforcesStartChecks
+    let isEnforced =
+      config.library.value.enforcesStartChecks && ImageCatalog.profile(for: image.persona)?.match != .namesake
     do {
       try checker.check(at: VirtualTimeEpoch.fixed.date(at: now))
       if isEnforced, let marker = checker.newDataMarker { initializeDataFolder(of: containerNumber, marker, at: now) }

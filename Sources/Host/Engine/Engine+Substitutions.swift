@@ -29,7 +29,8 @@ struct ContainerFallbackState: Sendable {
 }
 
 /// Fallbacks for containers whose start command or health check needs a feature that the simulator lacks. With a
-/// `StandInBehavior` they apply to anything that is missing, and otherwise only to a known gap (see `ScriptGaps`).
+/// `StandInBehavior` or a guessed image they apply to anything that is missing, and otherwise only to a known gap (see
+/// `ScriptGaps`).
 ///
 /// Such a failure is the simulator's fault, not the user's, so an experiment must not measure it. All other failures
 /// are left unchanged.
@@ -41,7 +42,7 @@ extension Engine {
   // MARK: Start commands
 
   /// Resolves a container's command to the program to run. If the simulator lacks that command and the container has a
-  /// `StandInBehavior`, returns a fallback server instead, with the reason for the replacement.
+  /// `StandInBehavior` or a guessed image, returns a fallback server instead, with the reason for the replacement.
   mutating func resolveCommandOrFallbackServer(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError)
     -> (launch: ResolvedCommand, substitutionReason: String?)
   {
@@ -52,7 +53,9 @@ extension Engine {
     do throws(EngineError) {
       return (try resolveCommand(of: containerNumber, at: now), nil)
     } catch {
-      guard case .launch(let refusal) = error, standInBehavior(of: containerNumber) != nil else { throw error }
+      guard case .launch(let refusal) = error,
+        standInBehavior(of: containerNumber) != nil || hasGuessedImage(containerNumber)
+      else { throw error }
       return (fallbackServerCommand(for: containerNumber), refusal.message)
     }
   }
@@ -80,7 +83,7 @@ extension Engine {
   /// recorded directly because the process may discard the error message.
   mutating func recordUnrunnableCommand(reason: String, of owner: ContainerProcessKey) {
     switch owner {
-    case .main(let number) where standInBehavior(of: number) != nil:
+    case .main(let number) where excusesMissingFeatures(number):
       memory.running.update(number) { run in
         if run.substitutions.firstMissingFeature == nil { run.substitutions.firstMissingFeature = reason }
         run.substitutions.failedCommandCount += 1
@@ -93,7 +96,7 @@ extension Engine {
   /// Scans a main process's error output for a message that the simulator lacks a command, option or file. Records the
   /// first such message.
   mutating func recordMissingFeature(inErrorOutput bytes: [UInt8], of containerNumber: ContainerNumber) {
-    guard standInBehavior(of: containerNumber) != nil else { return }
+    guard excusesMissingFeatures(containerNumber) else { return }
     memory.running.update(containerNumber) { run in
       guard run.substitutions.firstMissingFeature == nil else { return }
       run.substitutions.firstMissingFeature = MissingFeatureDetector.firstMissingFeatureLine(
@@ -111,7 +114,7 @@ extension Engine {
     let isFromSignal = code > 128
     guard !isFromSignal, canReplaceMainProcessWithServer(of: containerNumber) else { return false }
     let commandLine = disk.containers[existing: containerNumber].config.value.commandLine
-    if standInBehavior(of: containerNumber) == nil {
+    if !excusesMissingFeatures(containerNumber) {
       guard let gap = gapThatEndedStartScript(of: containerNumber, exitCode: code) else { return false }
       replaceMainProcessWithServer(of: containerNumber, reason: gap, at: now)
       return true
@@ -120,6 +123,7 @@ extension Engine {
     guard
       let reason = missing ?? placeholderScriptMessage(for: commandLine, in: containerNumber)
         ?? Self.launchFailureReason(forExitCode: code) ?? capturedRunningReason(of: containerNumber)
+        ?? guessThatEndedCommand(of: containerNumber, exitCode: code)
     else { return false }
     replaceMainProcessWithServer(of: containerNumber, reason: reason, at: now)
     return true
@@ -137,6 +141,12 @@ extension Engine {
       let reason = run.substitutions.firstMissingFeature ?? run.substitutions.startScript.reasonToIgnoreFailure
     else { return }
     replaceMainProcessWithServer(of: containerNumber, reason: reason, at: now)
+  }
+
+  /// Returns whether the real image may have the commands and files that a container's start command finds missing.
+  private func excusesMissingFeatures(_ containerNumber: ContainerNumber) -> Bool {
+    standInBehavior(of: containerNumber) != nil
+      || hasGuessedImage(containerNumber) && isMeantToKeepRunning(containerNumber)
   }
 
   private func canReplaceMainProcessWithServer(of containerNumber: ContainerNumber) -> Bool {
@@ -199,6 +209,7 @@ extension Engine {
     } else if code == 0, let gap = probe.gaps.first {
       memory.running[existing: containerNumber].substitutions.healthCheckReason = gap
     }
+    if reason == nil, code != 0 { reason = guessThatFailedHealthCheck(probe, of: containerNumber, exitCode: code) }
     guard let reason else { return nil }
     memory.running[existing: containerNumber].substitutions.healthCheckReason =
       capturedHealthCheckReason(for: probe.command) ?? reason

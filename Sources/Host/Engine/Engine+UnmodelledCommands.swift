@@ -66,6 +66,7 @@ extension Engine {
     if let task = container.task { return !task.value.isJob }
     return container.host.value.restartPolicy.name != .no || container.config.value.healthCheck?.command != nil
       || container.config.value.labels["com.docker.compose.oneoff"] == "False"
+      || !container.boundPorts.isEmpty && hasGuessedImage(containerNumber)
   }
 
   /// Returns the gap for which a service's start script may have ended; nil if its exit counts.

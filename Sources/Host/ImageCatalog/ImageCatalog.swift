@@ -19,7 +19,7 @@ public enum ImageCatalog {
     }
   }
 
-  /// Of two records with the same last word, the first lends its role to a namesake.
+  /// Of two records with the same last word, a namesake is taken for the official image, or else for the first.
   static let records: [Record] = [bases, servers, stores, applications, operations, tutorials].flatMap { $0 }
 
   /// Returns what is known about an image. `settings` are the container's arguments and `NAME=value` variables.
@@ -37,7 +37,9 @@ public enum ImageCatalog {
     var profile = ImageProfile(name: record.names[0], match: match, tag: tag)
     profile.settings = settings
     profile.apply(record)
-    if match == .namesake { profile.keepOnlyApplication() }
+    if match == .similar { profile.keepOnlyApplication() }
+    // A fork often has the name of the program whose fault it has fixed. Traefik's model goes by its tag in any case.
+    if match == .namesake, profile.model.servers.first?.kind != .traefik { profile.legacyClient = nil }
     return profile
   }
 
@@ -52,20 +54,20 @@ public enum ImageCatalog {
     let word = reference.lastComponent
     let owner = String(reference.path.split(separator: "/").dropLast().last ?? "")
     // A mirror puts folders of its own before the owner.
-    let name = officialOwners.contains(owner) ? word : "\(owner)/\(word)"
+    let name = officialOwners.contains(owner) ? word : "\(formerOwners[owner] ?? owner)/\(word)"
     if let record = byName[reference.familiarName] ?? byName[name] { return (record, .exact) }
-    let isInMirror = reference.domain != "docker.io" && (owner.isEmpty || mirrorFolders.contains(where: owner.matches))
-    if let record = byName["*/" + word] ?? (isInMirror ? byName[word] : nil) { return (record, .copy) }
-    let namesake = byLastWord[word] ?? patterns.first { word.matches(wildcard: $0.name) }?.record
-    return namesake.map { ($0, .namesake) }
+    if let record = byName["*/" + word] { return (record, .copy) }
+    if let record = byName[word] ?? byLastWord[word] {
+      return (record, tutorials.contains { $0.names == record.names } ? .similar : .namesake)
+    }
+    return patterns.first { word.matches(wildcard: $0.name) }.map { ($0.record, .similar) }
   }
 
   /// Docker Hub also publishes the official images under the name of each architecture.
   private static let officialOwners: Set<String> = ["library", "amd64", "arm32v6", "arm32v7", "arm64v8", "i386"]
 
-  /// Patterns for the folders in which private registries keep copies of Docker Hub's images.
-  private static let mirrorFolders: [String] =
-    "*mirror* *proxy* *cache* *remote* docker* hub containers official upstream third*party".words
+  /// Owners to which another's images have moved.
+  private static let formerOwners: [String: String] = ["bitnamilegacy": "bitnami"]
 
   private static let named: [(name: String, record: Record)] = records.flatMap { record in
     record.names.map { ($0, record) }

@@ -26,6 +26,17 @@ struct ImageFact: Sendable {
     }
   }
 
+  /// Inherits the part in an application, the server and its clients, for an image that speaks the same protocol.
+  static func fork(of name: String) -> Self {
+    let server = Self { profile in
+      var other = profile
+      other.apply(ImageCatalog.byName[existing: name].facts)
+      profile.model.servers = other.model.servers
+      profile.model.extraTools = other.model.extraTools
+    }
+    return all(like(name), server)
+  }
+
   static func all(_ facts: Self...) -> Self { Self { $0.apply(facts) } }
   static func before(_ release: [Int], _ facts: Self...) -> Self {
     only(facts) { $0.version?.isBefore(release) == true }

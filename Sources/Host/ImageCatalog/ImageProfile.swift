@@ -7,10 +7,12 @@ public struct ImageProfile: Sendable {
   public enum Match: Sendable {
     /// The owner and the name agree, in any registry.
     case exact
-    /// The name is that of a usual copy, such as an official image's name in a private registry. That is a guess.
+    /// The record stands for every owner's image of this name, as when a tutorial has its readers push it.
     case copy
-    /// Only the last word agrees. The profile has nothing but `application`, which is a guess.
+    /// The last word is that of a well-known program. The image is taken for that program, which is a guess.
     case namesake
+    /// The name only suggests a role. The profile has nothing but `application`, which is a guess.
+    case similar
   }
 
   /// What the image's Dockerfile declares.

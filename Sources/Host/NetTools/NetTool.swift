@@ -44,7 +44,7 @@ public enum NetTool {
       case "mariadb-admin", "mysqladmin", "pg_isready": return try DatabaseReadinessCheck(String(name), arguments)
       case "nslookup": return try NSLookup(arguments, flavor: flavor)
       case "ping": return try Ping(arguments, flavor: flavor)
-      case "redis-cli": return try RedisCLI(arguments, isTerminal: isTerminal)
+      case "keydb-cli", "redis-cli", "valkey-cli": return try RedisCLI(arguments, isTerminal: isTerminal)
       case "telnet": return try Telnet(arguments, flavor: flavor, isTerminal: isTerminal)
       case "traceroute": return try Traceroute(arguments, flavor: flavor)
       case "wget": return flavor == .busybox ? try BusyboxWget(arguments) : try GNUWget(arguments)

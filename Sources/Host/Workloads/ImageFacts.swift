@@ -1,4 +1,5 @@
 import EngineTypes
+import ImageCatalog
 import Shell
 import SimBase
 
@@ -58,6 +59,24 @@ public struct ImageFacts: Equatable, Sendable {
 
   /// The image's variables whose values are not hidden, as `NAME=value`.
   public var readableVariables: [String] { config.env.filter { !$0.includes(Self.hiddenMarker) } }
+
+  /// Returns whether the image is not the program whose name it has.
+  func showsAnotherProgram(than profile: ImageProfile) -> Bool {
+    let model = profile.model
+    let commandLine = (config.entrypoint ?? []) + (config.command ?? [])
+    if commandLine == (model.entrypoint ?? []) + (model.command ?? []), !commandLine.isEmpty { return false }
+    // The model of a system or a language has no server, so an image with a command of its own gains nothing from it.
+    if model.servers.isEmpty { return model.base != nil }
+    if unreadBase.flatMap({ ImageCatalog.profile(for: $0) })?.name == profile.name { return false }
+    let programs = model.programs + [LocallyBuiltImage.baseName(profile.name)]
+    let words = commandLine.flatMap { $0.split { " /;".contains($0) } } + config.env.map { $0.prefix { $0 != "=" } }
+    let isNamed = programs.contains { program in
+      words.contains { $0.hasPrefix(program) || $0 == program.uppercased() + "_VERSION" }
+    }
+    if isNamed { return false }
+    let isCommandKnown = commandLine.contains { !$0.includes(Self.hiddenMarker) }
+    return isCommandKnown || !Set(config.exposedPorts.map(\.number)).isSuperset(of: profile.config.tcpPorts)
+  }
 
   /// Returns the configuration of the image in a lab. The command, user and folder stay those of the persona, since
   /// its programs run in place of the real ones. A persona that the user wrote keeps everything that it declares.

@@ -137,9 +137,14 @@ public struct ImagePersonaLibrary: Sendable {
 
   private func profile(for reference: ImageReference) -> ImageProfile? {
     let profile = ImageCatalog.profile(for: reference)
-    guard hasImagesOfFormat1 else { return profile }
-    return Self.model(endingIn: reference.lastComponent, tag: reference.tag)
-      ?? (profile?.isDerived == true ? nil : profile)
+    if hasImagesOfFormat1 {
+      return Self.model(endingIn: reference.lastComponent, tag: reference.tag)
+        ?? (profile?.isDerived == true ? nil : profile)
+    }
+    guard let profile, profile.match == .namesake else { return profile }
+    let facts =
+      imageFacts.facts(for: reference) ?? imageFacts.first { $0.reference.familiarName == reference.familiarName }
+    return facts?.showsAnotherProgram(than: profile) == true ? nil : profile
   }
 
   /// Returns the profile of the modelled image whose last word this is.
@@ -157,6 +162,9 @@ public struct ImagePersonaLibrary: Sendable {
     return persona.adjustedForImageTag(profile?.tag ?? tag)
   }
 
+  /// The tools that an unknown image is assumed to have beside the standard ones.
+  static let genericTools: [String] = ["curl", "wget", "ping", "nslookup", "nc", "ip", "ps", "top"]
+
   /// Returns the persona of an unknown image, which prints "started" and serves until it is stopped.
   public static func makeGenericPersona(_ name: String) -> Persona {
     // Sizes differ from name to name, but not from run to run.
@@ -169,7 +177,7 @@ public struct ImagePersonaLibrary: Sendable {
     ]
     persona.runsAnything = true
     persona.usesGenericServer = true
-    persona.extraTools = ["curl", "wget", "ping", "nslookup", "nc", "ip", "ps", "top"]
+    persona.extraTools = genericTools
     return persona
   }
 }

@@ -10,7 +10,9 @@ extension Persona {
   var catalogModel: ImageModel? { ImageCatalog.profile(for: name)?.model }
 
   /// Whether this is the official nginx image, whose start the lab follows in detail.
-  public var isOfficialNginx: Bool { proxyKind == .nginx && catalogModel?.servers.first?.kind == .nginx }
+  public var isOfficialNginx: Bool {
+    guessedOriginal == nil && proxyKind == .nginx && catalogModel?.servers.first?.kind == .nginx
+  }
 
   /// Whether the image exists to run curl, so that its tag gives the version of curl.
   public var isImageOfCurl: Bool { entryPoint?.program == "curl" }
@@ -25,12 +27,20 @@ extension Persona {
       self.init(modelOf: profile, on: base)
     } else {
       self = ImagePersonaLibrary.makeGenericPersona(repository)
+      extraTools += profile?.model.extraTools ?? []
     }
     guard let profile else { return }
     services = profile.model.servers.map {
       ContainerServiceDefinition($0.port, WellKnownImageServers.server($0.kind, ofImage: repository))
     }
     if proxyKind != nil { usesGenericServer = false }
+    if profile.match == .namesake, profile.model.base != nil || !services.isEmpty {
+      name = repository
+      guessedOriginal = profile.name
+      // It may be the user's own image, whose scripts and health checks use more tools than the original has.
+      if toolbox == .none { toolbox = .debian }
+      extraTools += ImagePersonaLibrary.genericTools + ["bash"]
+    }
     config.declare(profile.config)
     if let check = config.healthCheck { addStandIn(for: check) }
   }
@@ -56,8 +66,8 @@ extension Persona {
     }
     if model.programs.isEmpty { return }
     var main = Binary(program: SimulatedProgram(mainOf: model))
-    // A stored lab may have pulled a derived image as a generic one, whose command is `/app`.
-    main.names = model.programs + (profile.isDerived ? ["app"] : [])
+    // A stored lab may have pulled a derived image or a namesake as a generic one, whose command is `/app`.
+    main.names = model.programs + (profile.isDerived || profile.match == .namesake ? ["app"] : [])
     binaries = [main]
   }
 

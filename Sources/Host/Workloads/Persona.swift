@@ -91,6 +91,8 @@ public struct Persona: Equatable, Sendable {
   /// Whether every command runs the image's main program, which is the first of `binaries`. This is true for images
   /// that the simulator does not know.
   public var runsAnything = false
+  /// The well-known image that this one is taken for, because of the last word of its name; nil if it is no guess.
+  public internal(set) var guessedOriginal: String?
   /// Whether the persona is used for a build step.
   var isForBuilding: Bool = false
   /// Whether a fallback HTTP server, which is not specific to this image, responds on every port that the container
@@ -111,7 +113,9 @@ public struct Persona: Equatable, Sendable {
   }
 
   /// Whether the file owners and modes match the real image's.
-  public var hasRealisticOwners: Bool { hasDetailedFiles && !runsAnything }
+  public var hasRealisticOwners: Bool { hasDetailedFiles && hasKnownContents }
+  /// Whether what the persona lacks, such as a file or an account, is also missing from the real image.
+  public var hasKnownContents: Bool { !runsAnything && guessedOriginal == nil }
   /// Whether the image is based on Alpine.
   public var isOnAlpine: Bool { isAlpine || layers.first == .alpine }
 
@@ -207,7 +211,9 @@ extension Persona {
     if program != nil || hasTool(named: name), let answer = InformationalCommand.makeProgram(commandLine, in: self) {
       return Shared(answer)
     }
-    if program != nil, let refusal = programRefusingDockerOption(in: commandLine) { return Shared(refusal) }
+    if program != nil, guessedOriginal == nil, let refusal = programRefusingDockerOption(in: commandLine) {
+      return Shared(refusal)
+    }
     return program
   }
 

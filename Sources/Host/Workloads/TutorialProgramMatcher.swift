@@ -56,7 +56,9 @@ enum TutorialProgramMatcher {
       }
     }
     for name in image.names {
-      let known = library.matchingPersona(of: name) ?? persona(calledLike: name.lastComponent, for: image, in: library)
+      // What a Dockerfile has built is better evidence than the last word of a name.
+      let certain = library.matchingPersona(of: name).flatMap { $0.guessedOriginal == nil ? $0 : nil }
+      let known = certain ?? persona(calledLike: name.lastComponent, for: image, in: library)
       guard let persona = known, !persona.services.isEmpty || !persona.binaries.isEmpty
       else {
         continue

@@ -46,7 +46,7 @@ package struct CatalogedService: Sendable {
     builtImage = isOfficial ? nil : DockerfileImageSummary(of: service, reading: input)
     let base = builtImage.flatMap { findProfile(of: $0.baseImage)?.application }
     // What a Dockerfile builds on is better evidence than the last word of a name.
-    let prefersBase = base != nil && (own == nil || profile?.match == .namesake)
+    let prefersBase = base != nil && (own == nil || [.namesake, .similar].contains(profile?.match))
     if let named = ImageCatalog.application(ofServiceNamed: service.shortName, overriding: prefersBase ? base : own) {
       known = named
       catalogSource = named.source

@@ -86,7 +86,7 @@ extension Diagnosis {
 extension ObservedService {
   /// The folders in which the catalogue knows the image to keep data that must last.
   fileprivate var dataFolders: [String] {
-    guard let application = profile?.application, application.state == .data, profile?.match != .namesake else {
+    guard let application = profile?.application, application.state == .data, profile?.match != .similar else {
       return []
     }
     return application.paths

@@ -34,6 +34,7 @@ extension Diagnosis {
       var finding = describe(group)
       finding.cause.remedies += rollbacks(of: service)
       if service.successfulCount >= service.desiredCount {
+        finding.isOfEarlierTasks = true
         finding.cause.evidence += " It runs just now; the last one ended \(ago(group.tasks[0].changedAt))."
       }
       finding.observationTime = max(

@@ -1,3 +1,4 @@
+import ImageCatalog
 import Causes
 import SimBase
 import SwarmModel
@@ -30,6 +31,21 @@ extension SwarmEvidence {
       + routed.compactMap { route in
         route.proxy.ports.first { $0.targetPort == 80 }.flatMap { request(to: $0, of: route.proxy, route: route) }
       }
+  }
+
+  /// Returns whether a request was refused at a port that the image declares and its model lacks, as with the web
+  /// interface of RabbitMQ. A proxy's ports follow its configuration, which the lab reads.
+  package func isRefusedOnlyByModel(_ request: ObservedRequest) -> Bool {
+    guard request.outcome == .refused, let service = service(named: request.service), let profile = service.profile,
+      let target = service.ports.first(where: { $0.publishedPort == request.port }).flatMap({
+        UInt16(exactly: $0.targetPort)
+      })
+    else { return false }
+    let servers = profile.model.servers
+    if servers.first?.kind == .otherProxy { return true }
+    return profile.application?.role != .proxy && profile.config.tcpPorts.contains(target)
+      && !servers.contains { $0.port == target }
+      && service.listeningPorts?.isEmpty == false
   }
 }
 

@@ -88,11 +88,12 @@ extension Engine {
     if program.contains("/") {
       // The command of an image that the lab does not know is made up.
       let isMadeUp =
-        persona.runsAnything && program == ((persona.config.entrypoint ?? []) + (persona.config.command ?? [])).first
+        !persona.hasKnownContents
+        && program == ((persona.config.entrypoint ?? []) + (persona.config.command ?? [])).first
       if !isMadeUp, checker.isHidden(FileTree.absolutePath(program, from: checker.workingDirectory)) {
         throw .launch(.noSuchFile(program))
       }
-    } else if persona.toolbox == .busybox, !persona.runsAnything, persona.binaries.isEmpty,
+    } else if persona.toolbox == .busybox, persona.hasKnownContents, persona.binaries.isEmpty,
       !persona.extraTools.contains(program),
       checker.isHidden("/bin/busybox"), checker.isHidden("/bin/" + program)
     {

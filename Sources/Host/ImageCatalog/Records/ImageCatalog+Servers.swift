@@ -83,6 +83,7 @@ extension ImageCatalog {
       "traefik/whoami containous/whoami emilevauge/whoami", dockerfile: "traefik/whoami", .ports(80), .needsNothing,
       .layers(on: .scratch, ["whoami": 6_380_000]), .entrypoint("/whoami"), .program("whoami"),
       .starts(logging: "Starting up on port 80"), .stops(with: 2, after: .zero), .serves(.whoami, on: 80)),
+    Record("jwilder/whoami", dockerfile: "jwilder/whoami", .ports(8000), .needsNothing),
     Record("mccutchen/go-httpbin", dockerfile: "mccutchen/go-httpbin", .ports(8080), .needsNothing),
     Record("kennethreitz/httpbin", dockerfile: "postmanlabs/httpbin", .ports(80), .needsNothing),
     Record("nginxdemos/hello", dockerfile: "nginxinc/NGINX-Demos", .ports(80), .stopSignal("SIGQUIT"), .needsNothing),

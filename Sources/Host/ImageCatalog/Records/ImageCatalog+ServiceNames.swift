@@ -10,7 +10,7 @@ extension ImageCatalog {
     let candidates = oneOffTasks + (known?.role ?? .app == .app ? workers : []) + (known == nil ? unknownImages : [])
     let name = name.lowercased()
     guard let record = candidates.first(where: { $0.names.contains(where: name.matches) }) else { return nil }
-    var profile = ImageProfile(name: name, match: .namesake, tag: nil)
+    var profile = ImageProfile(name: name, match: .similar, tag: nil)
     profile.apply(record.facts)
     profile.application?.source = FactSource(.guessed, "its name")
     profile.application?.pathsSource = FactSource(.guessed, "its name")

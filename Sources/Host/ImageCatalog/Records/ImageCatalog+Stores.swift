@@ -41,17 +41,17 @@ extension ImageCatalog {
     Record(
       "timescale/timescaledb", dockerfile: "timescale/timescaledb-docker", .version(after: "pg"), .from("postgres")),
     Record(
-      "bitnami/postgresql", dockerfile: bitnami, .ports(5432), .role(.database), patroni,
+      "bitnami/postgresql", dockerfile: bitnami, .fork(of: "postgres"), .ports(5432),
       .dataVolumes("/bitnami/postgresql"), .volumes("/docker-entrypoint-initdb.d", "/docker-entrypoint-preinitdb.d"),
       replica),
     Record(
-      "pgautoupgrade/pgautoupgrade", dockerfile: "pgautoupgrade/docker-pgautoupgrade", .like("postgres"),
+      "pgautoupgrade/pgautoupgrade", dockerfile: "pgautoupgrade/docker-pgautoupgrade", .fork(of: "postgres"),
       postgresConfig, .healthCheck("CMD-SHELL", "/usr/local/bin/pgautoupgrade-healthcheck.sh")),
     Record(
-      "tensorchord/pgvecto-rs citusdata/citus", .like("postgres"), .ports(5432), .stopSignal("SIGINT"),
+      "tensorchord/pgvecto-rs citusdata/citus", .fork(of: "postgres"), .ports(5432), .stopSignal("SIGINT"),
       .data("/var/lib/postgresql/data", "/var/lib/postgresql")),
     Record(
-      "timescale/timescaledb-ha", dockerfile: "timescale/timescaledb-docker-ha", .like("postgres"),
+      "timescale/timescaledb-ha", dockerfile: "timescale/timescaledb-docker-ha", .fork(of: "postgres"),
       .ports(5432, 8008, 8081), .stopSignal("SIGINT"), .data("/home/postgres/pgdata")),
     Record(
       "spilo* */patroni patroni-* *-patroni", .role(.database), .startup(10), .hosts("etcd", "consul", "zookeeper"),
@@ -80,17 +80,18 @@ extension ImageCatalog {
         mysqldump
         """)),
     Record(
-      "bitnami/mysql bitnami/mariadb", dockerfile: bitnami, .like("mysql"), .ports(3306),
+      "bitnami/mysql bitnami/mariadb", dockerfile: bitnami, .fork(of: "mysql"), .ports(3306),
       .data("/bitnami/mysql", "/bitnami/mariadb"), .assumedPaths, replica),
     Record(
-      "mysql/mysql-server", dockerfile: "mysql/mysql-docker", .like("mysql"), .ports(3306, 33060, 33061),
+      "mysql/mysql-server", dockerfile: "mysql/mysql-docker", .fork(of: "mysql"), .ports(3306, 33060, 33061),
       .healthCheck("CMD-SHELL", "/healthcheck.sh")),
     Record(
-      "percona/percona-server", dockerfile: "percona/percona-docker", .like("mysql"), .ports(3306, 33060),
+      "percona/percona-server", dockerfile: "percona/percona-docker", .fork(of: "mysql"), .ports(3306, 33060),
       .dataVolumes("/var/lib/mysql"), .volumes("/var/log/mysql"), replica),
     Record("percona", dockerfile: "percona/percona-docker", .from("percona/percona-server"), .amd64Only),
     Record(
-      "linuxserver/mariadb", dockerfile: "linuxserver/docker-mariadb", .ports(3306), .dataVolumes("/config"),
+      "linuxserver/mariadb", dockerfile: "linuxserver/docker-mariadb", .ports(3306), .serves(.opaque, on: 3306),
+      .dataVolumes("/config"),
       .role(.database), .startup(8)),
     Record(
       "percona/percona-xtradb-cluster", dockerfile: "percona/percona-docker", .like("bitnami/mariadb-galera"),
@@ -125,12 +126,13 @@ extension ImageCatalog {
       server("mongod", on: 27017), .implies("mongod"), .startChecks(.mongo),
       .ownTools("bsondump gosu mongo mongodump mongoexport mongofiles mongoimport mongorestore mongos mongosh"),
       .ownTools("mongostat mongotop")),
-    Record("mongodb/mongodb-community-server", .like("mongo"), .ports(27017)),
+    Record("mongodb/mongodb-community-server", .fork(of: "mongo"), .ports(27017)),
     Record(
-      "percona/percona-server-mongodb", dockerfile: "percona/percona-docker", .like("mongo"), .ports(27017),
+      "percona/percona-server-mongodb", dockerfile: "percona/percona-docker", .fork(of: "mongo"), .ports(27017),
       .dataVolumes("/data/db")),
     Record(
-      "bitnami/mongodb", dockerfile: bitnami, .like("mongo"), .ports(27017), .data("/bitnami/mongodb"), .assumedPaths),
+      "bitnami/mongodb", dockerfile: bitnami, .fork(of: "mongo"), .ports(27017), .data("/bitnami/mongodb"),
+      .assumedPaths),
     Record(
       "couchdb apache/couchdb", dockerfile: "apache/couchdb-docker", .ports(4369, 5984, 9100),
       .dataVolumes("/opt/couchdb/data"), .role(.database), .startup(5), .startChecks(.couchdb)),
@@ -207,17 +209,20 @@ extension ImageCatalog {
       "bitnami/redis", dockerfile: bitnami, .from("redis"), .volumes(), .cache("/bitnami/redis/data"),
       .assumedPaths, replica),
     Record(
-      "valkey/valkey", dockerfile: "valkey-io/valkey-container", .like("redis"), .ports(6379), .volumes("/data"),
+      "valkey/valkey", dockerfile: "valkey-io/valkey-container", .fork(of: "redis"), .extraTools("valkey-cli"),
+      .ports(6379), .volumes("/data"),
       .cache("/data"), replica),
-    Record("redis/redis-stack", dockerfile: "redis-stack/redis-stack", .like("redis"), .ports(6379, 8001)),
-    Record("redis/redis-stack-server", dockerfile: "redis-stack/redis-stack", .like("redis"), .ports(6379)),
-    Record("eqalpha/keydb", dockerfile: "Snapchat/KeyDB", .like("redis"), .ports(6379), .volumes("/data")),
+    Record("redis/redis-stack", dockerfile: "redis-stack/redis-stack", .fork(of: "redis"), .ports(6379, 8001)),
+    Record("redis/redis-stack-server", dockerfile: "redis-stack/redis-stack", .fork(of: "redis"), .ports(6379)),
     Record(
-      "dragonflydb/dragonfly", dockerfile: "dragonflydb/dragonfly", .from("eqalpha/keydb"),
+      "eqalpha/keydb", dockerfile: "Snapchat/KeyDB", .fork(of: "redis"), .extraTools("keydb-cli"), .ports(6379),
+      .volumes("/data")),
+    Record(
+      "dragonflydb/dragonfly", dockerfile: "dragonflydb/dragonfly", .fork(of: "redis"), .ports(6379), .volumes("/data"),
       .healthCheck("CMD-SHELL", "/usr/local/bin/healthcheck.sh")),
-    Record("bitnami/redis-cluster", dockerfile: bitnami, .like("bitnami/redis"), .ports(6379)),
+    Record("bitnami/redis-cluster", dockerfile: bitnami, .fork(of: "bitnami/redis"), .ports(6379)),
     Record(
-      "bitnami/valkey", dockerfile: bitnami, .like("redis"), .ports(6379), .cache("/bitnami/valkey/data"),
+      "bitnami/valkey", dockerfile: bitnami, .fork(of: "valkey/valkey"), .ports(6379), .cache("/bitnami/valkey/data"),
       .assumedPaths, replica),
     Record("bitnami/valkey-cluster", .from("bitnami/valkey")),
     Record(
@@ -247,7 +252,7 @@ extension ImageCatalog {
       .account("rabbitmq", 999, home: "/var/lib/rabbitmq"),
       .ownTools("erl rabbitmq-diagnostics rabbitmq-plugins rabbitmq-queues rabbitmq-upgrade rabbitmqctl")),
     Record(
-      "bitnami/rabbitmq", dockerfile: bitnami, .like("rabbitmq"),
+      "bitnami/rabbitmq", dockerfile: bitnami, .fork(of: "rabbitmq"),
       .ports(4369, 5551, 5552, 5671, 5672, 15671, 15672, 25672), .data("/bitnami/rabbitmq/mnesia"), .assumedPaths),
     Record(
       "apache/kafka", dockerfile: "apache/kafka", .ports(9092), .dataVolumes("/var/lib/kafka/data"),
