@@ -7,8 +7,11 @@ import SimBase
 struct ObjectNames: Sendable {
   /// The real IDs and the names, by the resource in the API's paths.
   private let objects: [String: [(id: String, name: String)]]
+  /// The command's arguments. Any other ID in a request is the copy's own, and a lab of the copy's seed can have the same.
+  private let arguments: [String]
 
-  init(of swarm: CapturedSwarm) {
+  init(of swarm: CapturedSwarm, typedIn arguments: [String]) {
+    self.arguments = arguments
     let lists = [
       "services": swarm.services, "networks": swarm.networks, "secrets": swarm.secrets, "configs": swarm.configs,
     ]
@@ -22,6 +25,7 @@ struct ObjectNames: Sendable {
   /// Returns a request's path with the name of the object that a real ID, or the start of one, stands for.
   func replacingRealID(inTarget target: String) -> String {
     guard let match = target.firstMatch(of: /^(?:\/v[\d.]+)?\/(\w+)\/([a-z0-9]+)(?=[\/?]|$)/), match.2 != "create",
+      arguments.contains(where: { $0.includes(String(match.2)) }),
       let candidates = objects[String(match.1)], !candidates.contains(where: { $0.name == match.2 })
     else { return target }
     let matching = candidates.filter { $0.id.hasPrefix(match.2) }

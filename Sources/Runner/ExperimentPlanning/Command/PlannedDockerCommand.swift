@@ -42,7 +42,7 @@ package struct PlannedDockerCommand: Sendable {
     self.standardInput = standardInput
     self.mask = mask
     self.mask.addNames(line.shownWords)
-    objectNames = ObjectNames(of: swarm)
+    objectNames = ObjectNames(of: swarm, typedIn: line.arguments)
     var answers = SortedMap<String, EngineResponse>()
     let recorder = RecordingEngineClient(engine, names: objectNames) { image, usesLogin in
       if !answers.contains(image) { answers[image] = registry?(image, usesLogin) }
