@@ -30,6 +30,9 @@ extension MiniEngine {
         return EngineResponse(status: 200, body: archive.bytes)
       }
       archive.add(.init(path: name, kind: .directory, mode: 0o755))
+      for folder in container.folders.sorted() where folder.hasPrefix(path + "/") {
+        archive.add(.init(path: name + folder.dropFirst(path.count), kind: .directory, mode: 0o755))
+      }
       for (file, bytes) in container.files.sorted(by: { $0.key < $1.key }) where file.hasPrefix(path + "/") {
         archive.add(.init(path: name + file.dropFirst(path.count), kind: .file(bytes), mode: 0o644))
       }

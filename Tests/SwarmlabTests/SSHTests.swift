@@ -30,6 +30,20 @@ import Testing
     #expect(found == ["worker1", "/root", "piped", "2", "status 7", "OK", "worker1"])
   }
 
+  @Test func scpWritesIntoTheFileThatExists() throws {
+    let found = try lines(
+      """
+      ssh worker1 'mkdir -p /srv/v1; cd /srv; ln -s v1 app; touch env v1/run; chmod 750 v1/run; chown 7:8 v1/run; ln -s ../env v1/.env'
+      mkdir app; echo new >app/run; echo linked >app/.env; echo key >app/key; chmod 600 app/key
+      scp -r app worker1:/srv && ssh worker1 'cd /srv; stat -c "%n %a %u:%g" v1/run v1/key; cat v1/run env'
+      touch own; chmod 600 own; ln -s own link; scp worker1:/srv/app/.env link; ls -l own | cut -c1-10; cat own
+      scp -p worker1:/srv/app/run own; ls -l own | cut -c1-10
+      scp -r worker1:/srv/app manager1:copy && ssh manager1 cat copy/.env
+      """)
+    #expect(Array(found.prefix(4)) == ["v1/run 750 7:8", "v1/key 600 0:0", "new", "linked"])
+    #expect(Array(found.dropFirst(4)) == ["-rw-------", "linked", "-rwxr-x---", "linked"])
+  }
+
   @Test func filesAndFoldersAreCopiedBothWays() throws {
     let found = try lines(
       """

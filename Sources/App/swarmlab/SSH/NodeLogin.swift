@@ -1,5 +1,6 @@
 import ArgumentParser
 import ClusterControl
+import DockerCLI
 import DockerMachineCLI
 import EngineTypes
 import LabClient
@@ -28,7 +29,9 @@ struct NodeLogin {
     var logins: [String: NodeLogin] = [:]
     for host in hosts {
       let match = nodes.first { $0["name"].string?.lowercased() == host.lowercased() || $0["address"].string == host }
-      logins[host] = match?["name"].string.map { NodeLogin(folder: folder, node: $0, host: host) }
+      logins[host] = (match?["name"].string ?? folder.machine(withAlias: host)).map {
+        NodeLogin(folder: folder, node: $0, host: host)
+      }
     }
     return logins
   }
@@ -53,15 +56,17 @@ struct NodeLogin {
     }
     var flags = line.options.contains("n") ? [] : ["-i"]
     if CommandLineIO.isInteractive, line.wantsTerminal ?? command.isEmpty { flags.append("-t") }
-    return try execute(command.isEmpty ? ["bash"] : ["bash", "-c", command], flags: flags)
+    let shell = command.isEmpty ? ["bash"] : ["bash", "-c", command]
+    return BuiltInDockerCLIRunner.run(
+      ["exec", "-w", CommandLocation.node(node).home] + flags + [node] + shell,
+      dockerHost: try folder.clientMachineDockerHost())
   }
 
-  func execute(_ command: [String], flags: [String] = []) throws -> ExitCode {
-    try runOnLaptop(["exec", "-w", CommandLocation.node(node).home] + flags + [node] + command)
-  }
-
-  /// Runs a docker command on the engine whose containers are the nodes.
-  func runOnLaptop(_ arguments: [String]) throws -> ExitCode {
-    BuiltInDockerCLIRunner.run(arguments, dockerHost: try folder.clientMachineDockerHost())
+  /// Returns the node's files, which its container on the laptop shows.
+  func files() throws -> ContainerSCPFiles {
+    let laptop = try folder.clientMachineDockerHost()
+    let engine = SimplifiedDaemonClient(
+      address: laptop, host: BuiltInDockerCLIRunner.makeTerminalHost(dockerHost: laptop))
+    return ContainerSCPFiles(engine: engine, containerPath: "/containers/" + node)
   }
 }

@@ -30,7 +30,7 @@ enum OpenSSHProgram: String, CaseIterable {
       }
       switch self {
       case .ssh: return try logins[hosts[0]]?.runSession(line) ?? .failure
-      case .scp: return try NodeFileCopy(line, logins: logins).run()
+      case .scp: return try copyFiles(line, logins: logins)
       case .sftp: throw LabError.refused("a lab's nodes have no SFTP server. Use scp.")
       case .keyScan:
         for host in hosts { CommandLineIO.writeError("# \(host) is a node of a lab, and needs no host key") }
@@ -40,6 +40,20 @@ enum OpenSSHProgram: String, CaseIterable {
       CommandLineIO.writeError("\(rawValue): \(error)")
       return ExitCode(255)
     }
+  }
+
+  private func copyFiles(_ line: OpenSSHCommandLine, logins: [String: NodeLogin]) throws -> ExitCode {
+    if line.operands.count < 2 { throw LabError.refused("name a source and a target.") }
+    for login in logins.values { try login.connect() }
+    let locations = try line.operands.map { operand -> SCPLocation in
+      guard let remote = RemoteLocation(file: operand), let login = logins[remote.host] else {
+        return SCPLocation(operand, in: HostSCPFiles(CurrentProcessCLIHost(variables: [:])))
+      }
+      return SCPLocation(remote.pathOnNode, in: try login.files())
+    }
+    let errors = SCPCopier(line).copy(locations)
+    for error in errors { CommandLineIO.writeError("scp: \(error)") }
+    return errors.isEmpty ? .success : .failure
   }
 
   private func hostNames(in line: OpenSSHCommandLine) -> [String] {

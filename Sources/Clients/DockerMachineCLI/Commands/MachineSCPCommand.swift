@@ -1,4 +1,3 @@
-import Archives
 import DockerCLI
 import EngineTypes
 import SimBase
@@ -25,24 +24,17 @@ enum MachineSCPCommand {
     if call.arguments.count != 2 { throw call.usageError("Improper number of arguments") }
     let source = try parseLocation(call.arguments[0], in: call)
     let target = try parseLocation(call.arguments[1], in: call)
-    do throws(CLIError) {
-      var archive = try source.makeArchive()
-      guard let first = archive.items.first else { throw CLIError("\(source.path): No such file or directory") }
-      if first.isDirectory, !call.flags.boolValue("recursive") { throw CLIError("\(source.path): not a regular file") }
-      let (folder, name) = try target.destinationForCopy(ofItemNamed: source.name, isFolder: first.isDirectory)
-      archive = archive.renamingRoot(to: name)
-      try target.extractArchive(archive, in: folder)
-    } catch {
-      // The error is printed as scp's own; docker-machine only adds the exit status.
-      call.session.printError("scp: \(error.message)")
-      throw CLIError("exit status 1")
-    }
+    let errors = SCPCopier(isRecursive: call.flags.boolValue("recursive")).copy([source, target])
+    // The errors are printed as scp's own; docker-machine only adds the exit status.
+    for error in errors { call.session.printError("scp: \(error)") }
+    if !errors.isEmpty { throw CLIError("exit status 1") }
   }
 
   private static func parseLocation(_ text: String, in invocation: MachineInvocation) throws(CLIError) -> SCPLocation {
-    guard let (owner, path) = text.splitOnce(":") else { return .here(invocation.session.host, path: text) }
+    let local = HostSCPFiles(invocation.session.host)
+    guard let (owner, path) = text.splitOnce(":") else { return SCPLocation(text, in: local) }
     let name = owner.splitOnce("@")?.after ?? owner
-    if name == "localhost" { return .here(invocation.session.host, path: path) }
+    if name == "localhost" { return SCPLocation(path, in: local) }
     let machine: DockerMachine
     do throws(CLIError) { machine = try invocation.inventory.requireMachine(name) } catch {
       throw CLIError("Error loading host: Error loading host: \(error.message)")
@@ -50,19 +42,8 @@ enum MachineSCPCommand {
     if !machine.isRunning { throw CLIError("Host is not running") }
     let home = MachineHomeDirectory(machine: machine, inventory: invocation.inventory)
     try home.createIfMissing()
-    return .there(home, path: MachineHomeDirectory.resolvePath(path))
-  }
-}
-
-extension TarArchive {
-  /// Returns the archive with its root item, which contains all the others, renamed.
-  fileprivate func renamingRoot(to name: String) -> TarArchive {
-    let first = items.first.map { $0.path == "/" ? "" : $0.path } ?? ""
-    var result = TarArchive()
-    for var item in items {
-      item.path = name + item.path.dropFirst(first.count)
-      result.add(item)
-    }
-    return result
+    let files = ContainerSCPFiles(
+      engine: invocation.inventory.engine, containerPath: try invocation.inventory.containerAPIPath(of: machine))
+    return SCPLocation(MachineHomeDirectory.resolvePath(path), in: files)
   }
 }

@@ -22,58 +22,22 @@ extension BuiltInProgramProcess {
 
   func runSCP(_ arguments: [String]) -> Int {
     let line = OpenSSHCommandLine(of: "scp", arguments)
-    var places: [(files: MachineFileSystem, path: String)] = []
-    do throws(LabError) { for operand in line.operands { places.append(try locateFile(operand)) } } catch {
+    var locations: [SCPLocation] = []
+    do throws(LabError) { for operand in line.operands { locations.append(try locateFile(operand)) } } catch {
       return printMessageAndReturnStatus("scp: \(error)\n", status: 255)
     }
-    guard let target = places.popLast(), !places.isEmpty else { return failToCopy("name a source and a target.") }
-    let isFolder = target.files.tree.isDirectory(target.path)
-    if !isFolder, places.count > 1 || line.operands.last?.hasSuffix("/") == true && !line.options.contains("r") {
-      return failToCopy("\(target.path): No such directory")
-    }
-    defer { target.files.pushLocalWrites() }
-    var status = 0
-    for source in places {
-      let tree = source.files.tree
-      let name = source.path.split(separator: "/").last.map(String.init) ?? ""
-      let path = isFolder ? FileTree.absolutePath(name, from: target.path) : target.path
-      if tree.isDirectory(source.path), !line.options.contains("r") {
-        status = failToCopy("\(source.path): not a regular file")
-        continue
-      }
-      do throws(FileError) { try copy(source.path, in: tree, to: path, in: &target.files.tree) } catch {
-        status = failToCopy("\(tree.exists(source.path) ? path : source.path): \(error.message)")
-      }
-    }
-    return status
+    let errors = SCPCopier(line).copy(locations)
+    return errors.isEmpty ? 0 : printMessageAndReturnStatus(errors.map { "scp: \($0)\n" }.joined(), status: 1)
   }
 
-  private func failToCopy(_ message: String) -> Int { printMessageAndReturnStatus("scp: \(message)\n", status: 1) }
-
-  private func locateFile(_ operand: String) throws(LabError) -> (files: MachineFileSystem, path: String) {
+  private func locateFile(_ operand: String) throws(LabError) -> SCPLocation {
     guard let remote = RemoteLocation(file: operand) else {
-      return (shell.files, FileTree.absolutePath(operand, from: command.directory))
+      return SCPLocation(
+        operand, in: PromptSCPFiles(files: shell.files, directory: command.directory, now: backend.now))
     }
     let files = shell.prompts.session(at: .node(try connect(to: remote.host))).files
     files.syncWithNode()
-    return (files, FileTree.normalizedPath(remote.pathOnNode))
-  }
-
-  /// Copies a file or a folder. A link to a folder stays a link, so that a cycle cannot make the copy endless.
-  private func copy(_ source: String, in tree: FileTree, to path: String, in target: inout FileTree) throws(FileError) {
-    guard tree.isDirectory(source) else {
-      let bytes = try tree.read(source)
-      return try target.write(path, contents: bytes, mode: tree.entry(source)?.mode ?? 0o644, at: backend.now)
-    }
-    if !target.isDirectory(path) { try target.makeDirectory(path, at: backend.now) }
-    for name in try tree.listDirectory(source) {
-      let child = FileTree.absolutePath(name, from: source)
-      if tree.isDirectory(child), case .link(let link)? = tree.entryWithoutFollowingLink(child)?.content {
-        if !target.exists(path + "/" + name) { try target.createSymlink(path + "/" + name, to: link, at: backend.now) }
-      } else {
-        try copy(child, in: tree, to: path + "/" + name, in: &target)
-      }
-    }
+    return SCPLocation(remote.pathOnNode, in: PromptSCPFiles(files: files, directory: "/", now: backend.now))
   }
 
   /// Returns the name of the node that a host name or address stands for, if this machine reaches its port 22.
