@@ -11,7 +11,7 @@ import Testing
     causes: [node-unavailable]
     ---
     ```setup
-    $ swarmlab chaos slow worker1 1ms; swarmlab chaos heal all
+    $ swarmlab chaos slow worker1 1ms; swarmlab chaos heal all; swarmlab chaos slow worker1 2ms
     [root@manager1 ~]# docker node update --availability drain worker1
     $ swarmlab clock advance 30s
     ```
@@ -27,7 +27,7 @@ import Testing
     Somebody drained it.
     END
     swarmlab up --lab c.lab.md >&2
-    state() { if swarmlab chaos ls >/dev/null 2>&1; then echo shown; else echo withheld; fi; }
+    state() { if swarmlab explain manager1 >/dev/null 2>&1; then echo shown; else echo withheld; fi; }
     page() { (cd "$SWARMLAB_HOME/lab" && swarmlab desk); }
 
     """
@@ -41,6 +41,20 @@ import Testing
       Self.prelude + commands.map { "swarmlab \($0) 2>&1 || true" }.joined(separator: "\n")
     ).lines
     #expect(lines.count { $0.contains("is withheld until") && $0.contains("--give-up") } == commands.count, "\(lines)")
+  }
+
+  @Test func usersListAndHealTheirOwnFaultsAndNoOthers() throws {
+    let lines = try Command().script(
+      Self.prelude + """
+        faults() { echo "$1:" $(swarmlab chaos ls | awk 'NR > 1 { print $2 }'); }
+        swarmlab chaos cut worker1; faults injected
+        swarmlab stop >&2; swarmlab up >&2; faults resumed
+        swarmlab chaos heal worker1; faults healed
+        swarmlab chaos heal f2 || echo refused
+        swarmlab lab debrief --give-up >&2; faults ended
+        """
+    ).lines
+    #expect(lines == ["injected: cut", "resumed: cut", "healed:", "refused", "ended: slow"])
   }
 
   @Test("the feed and the page have neither the state nor the answers", .enabled(if: Command.has("curl")))

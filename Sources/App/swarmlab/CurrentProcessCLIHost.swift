@@ -1,3 +1,4 @@
+import LabStore
 import DockerCLI
 import EngineTransport
 import EngineTypes
@@ -13,6 +14,9 @@ import SimBase
 /// The `CLIHost` that connects the built-in docker CLI to this process's real terminal, files and environment.
 final class CurrentProcessCLIHost: CLIHost {
   private static let defaultHost: String = "unix:///var/run/docker.sock"
+  /// Tells a lab that all requests of this process are one command, which one rewind undoes.
+  private static let commandHeader: HTTPHeader = HTTPHeader(
+    EngineRequest.commandHeader, "\(UInt64.random(in: 0 ... .max))")
 
   private let variables: [String: String?]
   /// In-memory file contents, keyed by path, that the CLI reads instead of the files on disk.
@@ -79,7 +83,7 @@ final class CurrentProcessCLIHost: CLIHost {
     if chmod(path, mode_t(mode)) != 0 { throw HostFileError(reason: LabError.systemMessage(of: errno)) }
   }
 
-  func fileExists(_ path: String) -> Bool { Files.exists(path) }
+  func fileExists(_ path: String) -> Bool { substitutes[path] != nil || Files.exists(path) }
 
   func isFolder(_ path: String) -> Bool {
     var facts = stat()
@@ -118,7 +122,8 @@ final class CurrentProcessCLIHost: CLIHost {
   func makeEngineClient(for host: String?) throws(EngineUnreachableError) -> any EngineClient {
     try BlockingEngineClient(
       host: host ?? Self.defaultHost, settings: DockerClientSettings(),
-      observer: host.map(PausedClockWarningPrinter.makePausedClockObserver(ofHost:)))
+      observer: host.map(PausedClockWarningPrinter.makePausedClockObserver(ofHost:))
+    ).adding(Self.commandHeader)
   }
 
   func makeEngineClient(
@@ -126,7 +131,8 @@ final class CurrentProcessCLIHost: CLIHost {
   ) throws(EngineUnreachableError) -> any EngineClient {
     try BlockingEngineClient(
       host: host ?? Self.defaultHost, credentials: credentials, verifying: verifying, settings: DockerClientSettings(),
-      observer: host.map(PausedClockWarningPrinter.makePausedClockObserver(ofHost:)))
+      observer: host.map(PausedClockWarningPrinter.makePausedClockObserver(ofHost:))
+    ).adding(Self.commandHeader)
   }
 
   func copyStandardInput(to stream: any EngineStream) { TerminalStreamRelay.startCopyingInput(to: stream) }

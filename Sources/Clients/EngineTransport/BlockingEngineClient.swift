@@ -13,6 +13,15 @@ package final class BlockingEngineClient: EngineClient {
     begin = open
   }
 
+  /// Returns a client that adds a header to each request.
+  package func adding(_ header: HTTPHeader) -> BlockingEngineClient {
+    BlockingEngineClient(waiter) { [begin] request throws(EngineUnreachableError) in
+      var request = request
+      request.headers.append(header)
+      return try begin(request)
+    }
+  }
+
   package var now: Timestamp { waiter.date }
 
   package func sleep(_ duration: Duration) { waiter.sleep(duration) }

@@ -28,6 +28,10 @@ package final class HTTPConnection: ChannelInboundHandler {
   package let endpoint: ListenerAccessPolicy
   /// The ID that the `HTTPService` assigned to the request in progress.
   package var request: RequestID?
+  /// The calendar in which the client reads and writes dates; nil for the service's own.
+  package var epoch: VirtualTimeEpoch?
+  /// The number of the docker command that has begun on this connection.
+  package var dockerCommand: Int?
   /// Callbacks for a hijacked connection that BuildKit or a real Docker engine serves. `receive` gets the client's
   /// bytes, and `close` is called when the connection closes. Nil if a simulated engine serves the connection.
   package var receiver: (receive: ([UInt8]) -> Void, close: () -> Void)?

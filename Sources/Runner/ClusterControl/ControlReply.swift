@@ -34,7 +34,7 @@ package struct ClockStatus {
   /// How far the simulation has fallen behind the requested clock speed; nil if it has kept up.
   let slipped: String?
   /// The control API's whole reply, which `clock status --json` prints unchanged.
-  let json: JSON
+  package let json: JSON
 
   /// Parses the clock fields of a control API reply.
   package init(_ json: JSON) {

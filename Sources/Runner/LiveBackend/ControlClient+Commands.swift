@@ -13,7 +13,10 @@ extension LabControlSocketClient {
     switch command {
     case .fault(let arguments):
       return .fault(FaultOutcome(reply: try post("/chaos", ["words": .stringArray(arguments)])))
-    case .listFaults: return .faultTable((try get("/chaos")["rows"].array ?? []).map(\.strings))
+    case .listFaults:
+      let answer = try get("/chaos")
+      if let note = answer["note"].string { host.write(Array("\(note)\n".utf8), to: .error) }
+      return .faultTable((answer["rows"].array ?? []).map(\.strings))
     case .clock(.status): return .clock(ClockStatus(try get("/clock")))
     case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
     case .clock(.resume): return .clock(ClockStatus(try post("/clock/resume")))

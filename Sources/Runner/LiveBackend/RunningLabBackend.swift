@@ -93,7 +93,11 @@ package final class RunningLabBackend: ClusterBackend {
     let client = BlockingEngineClient(program) { [self] request throws(EngineUnreachableError) in
       try startEngineRequest(request, socket: folder.sockets.control)
     }
-    return try LabControlSocketClient(folder, by: client).perform(command, for: program)
+    let reply = try LabControlSocketClient(folder, by: client).perform(command, for: program)
+    guard case .clock(let status) = reply else { return reply }
+    var fields = status.json
+    fields[field: "date"] = .string(VirtualTimeEpoch.fixed.date(at: Self.instant(of: fields)).rfc3339)
+    return .clock(ClockStatus(fields))
   }
 
   package func rewind(to instant: Instant) throws(LabError) {
@@ -141,14 +145,16 @@ package final class RunningLabBackend: ClusterBackend {
     return clock.state
   }
 
-  package var now: Instant { Instant(nanoseconds: Int64(presentClock["now"].string?.filter { $0 != "." } ?? "") ?? 0) }
+  private static func instant(of clock: JSON) -> Instant {
+    Instant(nanoseconds: Int64(clock["now"].string?.filter { $0 != "." } ?? "") ?? 0)
+  }
+
+  package var now: Instant { Self.instant(of: presentClock) }
   package var elapsed: Instant { wall + jumped }
   package var isPaused: Bool { presentClock["paused"].bool ?? false }
 
-  /// The lab's date. It follows virtual time, so that programs see a fast-forward as elapsed time.
-  package var date: Timestamp { zero + (now - .zero) }
-  private lazy var zero: Timestamp =
-    (Timestamp(rfc3339: presentClock["date"].string ?? "") ?? SystemTimeSource.system.date()) + (.zero - now)
+  /// The date on the nodes' calendar, in which the server also answers a prompt's requests.
+  package var date: Timestamp { VirtualTimeEpoch.fixed.date(at: now) }
 
   package func withFastForwardedClock<Result>(after delay: Duration, _ body: () -> Result) -> Result {
     let before = fastForward

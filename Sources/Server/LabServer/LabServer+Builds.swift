@@ -65,7 +65,7 @@ private struct NodeBuildRequestForwarder: BuildEngine {
       }
       let number = server.registerRequest(replyingTo: .local(answer), engineRequest: request)
       id = number
-      server.pendingChanges[number] = server.rewinder?.recordUndoableRequest(request, isFromBuildKit: true)
+      server.pendingChanges[number] = server.rewinder?.recordUndoableRequest(request, from: nil)
       server.submitInput(.request(number, node: node, request))
     }
     return {

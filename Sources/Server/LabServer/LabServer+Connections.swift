@@ -12,6 +12,8 @@ extension LabServer: HTTPService {
   package var date: Timestamp { epoch.date(at: world.now()) }
 
   package func handleRequest(_ request: EngineRequest, from connection: HTTPConnection) {
+    // A lab's prompts share the nodes' calendar. Outside clients compare dates with the wall clock, so theirs are shifted.
+    connection.epoch = request.header(EngineRequest.promptHeader) == nil ? nil : .fixed
     guard let node = connection.endpoint.node else {
       handleControlRequest(request, from: connection)
       return
@@ -33,9 +35,9 @@ extension LabServer: HTTPService {
         return connection.sendErrorAndClose(
           status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
       }
-      let change = rewinder?.recordUndoableRequest(request)
+      let change = rewinder?.recordUndoableRequest(request, from: connection)
       if connection.endpoint.originGuard == nil, !plan.isConfined { syncBindMountedFiles(before: request, on: node) }
-      var request = RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: epoch)
+      var request = RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: connection.epoch ?? epoch)
       request.headers.removeAll { $0.name == EngineRequest.commandHeader }
       let id = registerRequest(replyingTo: .connection(connection), engineRequest: request)
       connection.request = id

@@ -40,7 +40,7 @@ extension LabServer: DashboardServerDelegate {
     rewinder?.recordLessonProgressIfChanged()
     let body = (try? JSON.parse(request.body)) ?? .null
     let path = request.target.split(separator: "?").first.map(String.init) ?? "/"
-    if let subject = revealedSubject(of: request.method, path, body: body), isWithholding {
+    if let subject = revealedSubject(of: request.method, path), isWithholding {
       return sendErrorResponse(to: connection, status: 409, message: "\(subject) \(ChallengeRecord.refusal)")
     }
     switch (request.method, path) {
@@ -80,18 +80,12 @@ extension LabServer: DashboardServerDelegate {
     }
   }
 
-  /// Names what a request shows or does that no operator could; nil if a challenge allows it. `restart` stands for a
-  /// machine's power button.
-  private func revealedSubject(of method: String, _ path: String, body: JSON) -> String? {
-    let healing: [FaultVerb?] = [.heal, .thaw, .unblock, .unblockPort]
+  /// Names what a request shows that no operator could see; nil if a challenge allows it.
+  private func revealedSubject(of method: String, _ path: String) -> String? {
     switch (method, path) {
-    case ("POST", "/explain"): return "`explain`"
-    case ("GET", "/chaos"): return "the list of faults"
-    case ("GET", "/scene"): return "the lab's actual state"
-    case ("POST", "/chaos") where healing.contains(body["words"].array?.first?.string.flatMap(FaultVerb.init(name:))):
-      // The set-up itself may heal.
-      return challenge?.openChallenge?.began == nil ? nil : "healing"
-    default: return nil
+    case ("POST", "/explain"): "`explain`"
+    case ("GET", "/scene"): "the lab's actual state"
+    default: nil
     }
   }
 
@@ -158,15 +152,6 @@ extension LabServer: DashboardServerDelegate {
             if let name = world.serviceOrContainerName(serving: entry.port) { $0.field("leadsTo", name) }
           }
         }
-      }
-    }
-  }
-
-  /// The active faults, encoded as a JSON table whose first row is the header.
-  private var faultsJSON: [UInt8] {
-    encodeJSONObject {
-      $0.field("rows") {
-        $0.array(world.activeFaultRows()) { writer, row in writer.array(row) { $0.writeString($1) } }
       }
     }
   }
@@ -319,30 +304,6 @@ extension LabServer: DashboardServerDelegate {
     }
     waiting.append((world.now() + duration, connection))
     processPendingWork()
-  }
-
-  // MARK: Faults
-
-  private func handleChaosRequest(arguments: [String], from connection: HTTPConnection) {
-    let outcome: FaultOutcome
-    switch injectFault(arguments: arguments) {
-    case .invalidArguments(let reason): return sendErrorResponse(to: connection, status: 400, message: reason)
-    case .impossible(let reason): return sendErrorResponse(to: connection, status: 409, message: reason)
-    case .possible(let judged): outcome = judged
-    }
-    if let failure = persistStateReturningError(synced: true) {
-      return sendErrorResponse(to: connection, status: 500, message: "it is done, but cannot be kept: \(failure)")
-    }
-    ports?.rescanChangedPorts()
-    afterListenersOpen { [self] in
-      sendJSONResponse(
-        to: connection,
-        body: encodeJSONObject {
-          writeClockFields(&$0)
-          $0.field("moot", outcome.isMoot)
-          if let reason = outcome.reason { $0.field("reason", reason) }
-        })
-    }
   }
 }
 

@@ -1,3 +1,4 @@
+import SimBase
 import EngineTypes
 import HTTP
 import PortProxy
@@ -9,6 +10,9 @@ extension LabServer {
     case local(LocalResponseCollector)
     case caller(any PublishedPortClient)
     case command(CommandOutputCollector)
+
+    /// The client's calendar; nil if its dates follow the wall clock.
+    var epoch: VirtualTimeEpoch? { if case .connection(let connection) = self { connection.epoch } else { nil } }
 
     func respond(head: EngineResponse, body: [UInt8]) {
       switch self {

@@ -351,6 +351,7 @@ package final class LabServer {
     _ output: EngineResponsePart, epoch: VirtualTimeEpoch, persistenceError failure: LabError? = nil
   ) {
     guard let reply = replies[output.request] else { return }
+    let epoch = reply.epoch ?? epoch
     switch output {
     case .answer(let id, let head, let body):
       if let change = pendingChanges[id], change.hadNoEffect(status: head.status, body: body, at: world.now()) {

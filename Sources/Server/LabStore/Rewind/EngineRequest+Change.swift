@@ -21,11 +21,14 @@ extension EngineRequest {
   /// The target without its query.
   var path: Substring { target.prefix { $0 != "?" } }
 
+  /// The user agent. The built-in CLIs at a lab's prompts send none, and are known by their header.
+  var clientName: String? { header("User-Agent") ?? header(Self.promptHeader).map { _ in Self.promptHeader } }
+
   /// Whether this is the ping with which a docker CLI or one of its plugins starts. Other programs ping once and may
-  /// then run for hours. The built-in CLIs send no user agent, and differ from other such clients in using `HEAD`.
+  /// then run for hours.
   var beginsDockerCommand: Bool {
-    guard path.hasSuffix("/_ping") else { return false }
-    guard let agent = header("User-Agent") else { return method == "HEAD" }
+    guard path.hasSuffix("/_ping"), let agent = clientName else { return false }
+    if agent == Self.promptHeader { return method == "HEAD" }
     return ["Docker-Client/", "compose/", "buildx/"].contains(where: agent.hasPrefix)
   }
 

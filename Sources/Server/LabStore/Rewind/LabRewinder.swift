@@ -1,4 +1,5 @@
 import EngineTypes
+import HTTP
 import OSSupport
 import SimBase
 import Simulation
@@ -94,10 +95,10 @@ package final class LabRewinder {
 
   /// Records a client's request so that a rewind can undo it. Call this before the simulation accepts the request.
   /// Returns nil if the request is read-only.
-  package func recordUndoableRequest(_ request: EngineRequest, isFromBuildKit: Bool = false) -> UndoableCommandLog
+  package func recordUndoableRequest(_ request: EngineRequest, from connection: HTTPConnection?) -> UndoableCommandLog
     .TentativeChange?
   {
-    let change = log.recordIfModifyingRequest(request, isFromBuildKit: isFromBuildKit, at: position)
+    let change = log.recordIfModifyingRequest(request, from: connection, at: position)
     if change != nil { recordLessonProgressIfChanged() }
     return change
   }

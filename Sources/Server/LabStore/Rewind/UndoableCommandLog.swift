@@ -1,11 +1,13 @@
 import EngineTypes
+import HTTP
 import SimBase
 
 /// Records where each modifying command began, so that `clock rewind` without a duration can undo the last one.
 ///
-/// A docker command makes several requests and begins with `/_ping`, so the changes from one ping to the next count as
-/// one command. Consecutive changes with the same `EngineRequest.commandHeader` also count as one command. Each change
-/// by another client, such as curl or a program with an SDK, is a command by itself, whether or not that client pings.
+/// A docker command makes several requests and begins with `/_ping`. A change belongs to the ping on its connection, or
+/// else to the last ping of the same program. Consecutive changes of one ping count as one command, and so do those with
+/// the same `EngineRequest.commandHeader`. Each change by another client, such as curl or a program with an SDK, is a
+/// command by itself, whether or not that client pings.
 package struct UndoableCommandLog {
   /// A position in a lab's history: a virtual instant and the journal's length at that instant.
   struct HistoryPosition {
@@ -56,18 +58,23 @@ package struct UndoableCommandLog {
 
   /// Records a client's request as an undoable change. Returns nil if the request is read-only.
   ///
-  /// A request from BuildKit counts as part of the command that last sent `/_ping`, because BuildKit acts on that
-  /// client's behalf.
-  mutating func recordIfModifyingRequest(_ request: EngineRequest, isFromBuildKit: Bool, at position: HistoryPosition)
+  /// A request without a connection is from BuildKit. It counts as part of the command that last sent `/_ping`, because
+  /// BuildKit acts on that client's behalf.
+  mutating func recordIfModifyingRequest(
+    _ request: EngineRequest, from connection: HTTPConnection?, at position: HistoryPosition
+  )
     -> TentativeChange?
   {
-    let agent = request.header("User-Agent")
-    if request.beginsDockerCommand { ping = (agent, allocateSequenceNumber()) }
+    let isFromBuildKit = connection == nil
+    if request.beginsDockerCommand {
+      ping = (request.clientName, allocateSequenceNumber())
+      connection?.dockerCommand = ping?.number
+    }
     guard request.mayChangeLab else { return nil }
-    if ping?.agent != agent, !isFromBuildKit { ping = nil }
+    if ping?.agent != request.clientName, !isFromBuildKit { ping = nil }
     let group =
       request.header(EngineRequest.commandHeader).map(CommandGroupingKey.header)
-      ?? ping.map { .ping(number: $0.number) }
+      ?? ping.map { .ping(number: connection?.dockerCommand ?? $0.number) }
     if group != nil, commands.last?.group == group {
       commands[commands.count - 1].changeCount += 1
     } else {

@@ -1,0 +1,69 @@
+import EngineTypes
+import HTTP
+import LabStore
+import OSSupport
+import PortProxy
+import SimBase
+import World
+
+/// Lists, injects and heals faults for the control API. During a challenge, users see and heal only their own.
+extension LabServer {
+  /// The active faults, encoded as a JSON table whose first row is the header.
+  var faultsJSON: [UInt8] {
+    var rows = world.activeFaultRows()
+    if isWithholding {
+      let shown = usersFaults.map(\.id.description)
+      rows = [rows[0]] + rows.filter { shown.contains($0[0]) }
+    }
+    return encodeJSONObject {
+      $0.field("rows") { $0.array(rows) { writer, row in writer.array(row) { $0.writeString($1) } } }
+      if isWithholding {
+        $0.field("note", "These are your own faults. Any fault of the set-up \(ChallengeRecord.refusal)")
+      }
+    }
+  }
+
+  func handleChaosRequest(arguments given: [String], from connection: HTTPConnection) {
+    guard let arguments = confinedToUsersFaults(given) else {
+      let message = "that ends no fault of your own, and healing any other \(ChallengeRecord.refusal)"
+      return sendErrorResponse(to: connection, status: 409, message: message)
+    }
+    let outcome: FaultOutcome
+    switch injectFault(arguments: arguments) {
+    case .invalidArguments(let reason): return sendErrorResponse(to: connection, status: 400, message: reason)
+    case .impossible(let reason): return sendErrorResponse(to: connection, status: 409, message: reason)
+    case .possible(let judged): outcome = judged
+    }
+    if let failure = persistStateReturningError(synced: true) {
+      return sendErrorResponse(to: connection, status: 500, message: "it is done, but cannot be kept: \(failure)")
+    }
+    ports?.rescanChangedPorts()
+    afterListenersOpen { [self] in
+      sendJSONResponse(
+        to: connection,
+        body: encodeJSONObject {
+          writeClockFields(&$0)
+          $0.field("moot", outcome.isMoot)
+          if let reason = outcome.reason { $0.field("reason", reason) }
+        })
+    }
+  }
+
+  /// The faults that were injected after a challenge's set-up. A firewall is none, since each edit of it renews its fault.
+  private var usersFaults: [ActiveFault] {
+    guard let began = challenge?.openChallenge?.began else { return [] }
+    return world.world.faults.active.filter { if case .firewall = $0.fault { false } else { $0.since > began } }
+  }
+
+  /// Returns the command that does the same without healing a challenge's own faults; nil if nothing is left of it.
+  private func confinedToUsersFaults(_ arguments: [String]) -> [String]? {
+    // The set-up itself may heal, and `restart` stands for a machine's power button.
+    let healing: [FaultVerb?] = [.heal, .thaw, .unblock, .unblockPort]
+    guard challenge?.openChallenge?.began != nil, healing.contains(arguments.first.flatMap(FaultVerb.init(name:)))
+    else { return arguments }
+    // The parser's errors would tell which faults exist.
+    let remedies = (try? FaultParser.parseCommand(arguments, in: world.world)) ?? []
+    let healed = usersFaults.filter { active in remedies.contains { $0.fault.isRemedyFor(active) } }
+    return healed.isEmpty ? nil : ["heal"] + healed.map(\.id.description)
+  }
+}
