@@ -18,41 +18,44 @@ enum BuiltInProgramSymlinks {
   /// outside the lab.
   static func createLinks(in folder: LabFolder) throws {
     let bin = folder.shellPath + "/bin"
-    try Files.makeFolder(bin)
-    for program in ["docker", "docker-compose", "docker-machine"] {
-      let link = bin + "/" + program
-      unlink(link)
-      if program != "docker-machine", CommandLineIO.hasProgram(program) { continue }
-      symlink(CommandLineIO.executable, link)
-    }
     try createOpenSSHLinks(in: bin)
-    unlink(bin + "/swarmlab")
-    if CommandLineIO.hasProgram("swarmlab") || !CommandLineIO.executable.hasSuffix("/swarmlab") {
-      symlink(CommandLineIO.executable, bin + "/swarmlab")
+    try link("docker-machine", in: bin)
+    try link("docker-compose", in: bin, if: !CommandLineIO.hasProgram("docker-compose"))
+    try link(
+      "swarmlab", in: bin, if: CommandLineIO.hasProgram("swarmlab") || !CommandLineIO.executable.hasSuffix("/swarmlab"))
+    // A shell inside another one has the wrapper on its PATH.
+    let docker = CommandLineIO.executablePath(of: "docker", outside: folder.folders.state)
+    guard let docker, !CommandLineIO.hasDockerPlugin("compose") else {
+      return try link("docker", in: bin, if: docker == nil)
     }
-    if CommandLineIO.hasProgram("docker"), !CommandLineIO.hasDockerPlugin("compose") {
-      // The user's docker has no Compose plugin, so a wrapper sends only `docker compose` to the built-in one.
-      let real = CommandLineIO.executablePath(of: "docker") ?? "docker"
-      let script = """
-        #!/bin/sh
-        if [ "$1" = compose ]; then shift; exec \(CommandLineIO.executable.shellQuoted) docker compose "$@"; fi
-        exec \(real.shellQuoted) "$@"
+    // The user's docker has no Compose plugin, so a wrapper sends only `docker compose` to the built-in one.
+    let script = """
+      #!/bin/sh
+      if [ "$1" = compose ]; then shift; exec \(CommandLineIO.executable.shellQuoted) docker compose "$@"; fi
+      exec \(docker.shellQuoted) "$@"
 
-        """
-      try Files.write(Array(script.utf8), to: bin + "/docker")
-      chmod(bin + "/docker", 0o755)
+      """
+    try replace(bin + "/docker") { try Files.write(Array(script.utf8), to: $0, flushesToDisk: false, mode: 0o755) }
+  }
+
+  static func createOpenSSHLinks(in bin: String) throws {
+    try Files.makeFolder(bin)
+    for program in OpenSSHProgram.allCases { try link(program.rawValue, in: bin) }
+  }
+
+  private static func link(_ program: String, in bin: String, if isWanted: Bool = true) throws {
+    let path = bin + "/" + program
+    guard isWanted else { return try Files.removeFile(path) }
+    try replace(path) {
+      if symlink(CommandLineIO.executable, $0) != 0 { throw LabError.system(doing: "create", path, errno) }
     }
   }
 
-  /// Each link is replaced in one step: while it was missing, another shell would find the user's own ssh.
-  static func createOpenSSHLinks(in bin: String) throws(LabError) {
-    try Files.makeFolder(bin)
-    for program in OpenSSHProgram.allCases {
-      let link = bin + "/" + program.rawValue
-      let draft = "\(link).\(CurrentProcess.pid)"
-      if symlink(CommandLineIO.executable, draft) != 0 || rename(draft, link) != 0 {
-        throw .system(doing: "create", link, errno)
-      }
-    }
+  /// Replaces a program in one step. While it was missing, another shell would find none, or the user's own.
+  private static func replace(_ path: String, makeDraft: (String) throws -> Void) throws {
+    let draft = "\(path).\(CurrentProcess.pid)"
+    try Files.removeFile(draft)
+    try makeDraft(draft)
+    if rename(draft, path) != 0 { throw LabError.system(doing: "create", path, errno) }
   }
 }

@@ -63,14 +63,24 @@ enum CommandLineIO {
   /// Whether both standard input and standard output are terminals.
   static var isInteractive: Bool { isatty(0) == 1 && isatty(1) == 1 }
 
+  /// Whether a person can see a question and answer it.
+  static var canAsk: Bool { isatty(0) == 1 && isatty(2) == 1 }
+
+  /// Asks a question on standard error. Any answer but yes is no.
+  static func confirm(_ question: String) -> Bool {
+    write("\(question) [y/N] ", toDescriptor: 2)
+    return ["y", "yes"].contains(readLine()?.filter { !$0.isWhitespace }.lowercased())
+  }
+
   /// Whether a program of this name is on the PATH.
   static func hasProgram(_ name: String) -> Bool { executablePath(of: name) != nil }
 
-  /// Finds a program on the PATH, skipping links to this binary.
-  static func executablePath(of name: String) -> String? {
+  /// Finds a program on the PATH, skipping links to this binary, and the programs of shells in a folder of labs.
+  static func executablePath(of name: String, outside labs: String? = nil) -> String? {
     guard let path = environmentVariable("PATH") else { return nil }
     return path.split(separator: ":").map { "\($0)/\(name)" }.first {
-      access($0, X_OK) == 0 && Files.resolvingSymlinks($0) != executable
+      if let labs, $0.hasPrefix(labs + "/"), $0.hasSuffix("/shell/bin/" + name) { return false }
+      return access($0, X_OK) == 0 && Files.resolvingSymlinks($0) != executable
     }
   }
 

@@ -17,18 +17,21 @@ struct ShellLaunchSettings {
     let bin = (folder + "/bin").shellQuoted
     let stray = ShellLaunchSettings.conflictingVariables.joined(separator: " ")
     let last = BuiltInProgramSymlinks.ownFolder.shellQuoted
-    let overrides = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\(host.shellQuoted)\nunset \(stray)\n"
+    // All shells of a lab share its start-up files, so what differs between them comes in variables.
+    variables = [("SWARMLAB_SHELL_HOST", host), ("SWARMLAB_SHELL_LABEL", label)]
+    let overrides = "export PATH=\(bin):\"$PATH\":\(last) DOCKER_HOST=\"$SWARMLAB_SHELL_HOST\"\nunset \(stray)\n"
     switch shell.split(separator: "/").last {
     case "bash":
       try ShellLaunchSettings.writeStartupFile(
-        "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"(\(label)) $PS1\"\n" + overrides, named: "bashrc", in: folder)
+        "[ -r ~/.bashrc ] && . ~/.bashrc\nPS1=\"($SWARMLAB_SHELL_LABEL) $PS1\"\n" + overrides, named: "bashrc",
+        in: folder)
       arguments = ["--rcfile", folder + "/bashrc", "-i"]
     case "zsh":
       let own = CommandLineIO.environmentVariable("ZDOTDIR") ?? CommandLineIO.environmentVariable("HOME") ?? "/"
       let text =
-        "ZDOTDIR=\(own.shellQuoted)\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"(\(label)) $PROMPT\"\n"
+        "ZDOTDIR=\(own.shellQuoted)\n[ -r \"$ZDOTDIR/.zshrc\" ] && . \"$ZDOTDIR/.zshrc\"\nPROMPT=\"($SWARMLAB_SHELL_LABEL) $PROMPT\"\n"
       try ShellLaunchSettings.writeStartupFile(text + overrides, named: ".zshrc", in: folder + "/zsh")
-      variables = [("ZDOTDIR", folder + "/zsh")]
+      variables += [("ZDOTDIR", folder + "/zsh")]
     case "fish":
       arguments = [
         "--init-command",
@@ -41,6 +44,6 @@ struct ShellLaunchSettings {
 
   private static func writeStartupFile(_ text: String, named name: String, in folder: String) throws {
     try Files.makeFolder(folder)
-    try Files.write(Array(text.utf8), to: "\(folder)/\(name)")
+    try Files.replaceUserFile("\(folder)/\(name)", with: Array(text.utf8))
   }
 }

@@ -95,17 +95,18 @@ public enum ComposeCommandLine {
 }
 
 extension ComposeCommandLine {
-  /// Returns the services of a Compose file that `up` would start, in file order and in long syntax.
-  package static func loadServices(of file: String, project: String, in host: any CLIHost) throws(CLIError) -> [JSON
-    .Field]
-  {
+  /// Returns a Compose file with the services that `up` would start, in file order and in long syntax.
+  package static func loadDocument(_ file: String, project: String, in host: any CLIHost) throws(CLIError) -> JSON {
     let session = CLISession(host: host, globals: GlobalOptions())
     let loader = try ProjectLoader(
       options: ComposeProjectOptions(name: project, files: [file]), session: session,
       warningPrinter: WarningPrinter(session))
     let services = try loader.load().services
-    return try (loader.loadMergedDocument()["services"].fields ?? []).compactMap { field in
+    var document = try loader.loadMergedDocument()
+    let started = (document["services"].fields ?? []).compactMap { field in
       services[field.key].map { JSON.Field(field.key, $0.json) }
     }
+    document[field: "services"] = .object(started)
+    return document
   }
 }

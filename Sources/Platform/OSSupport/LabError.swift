@@ -74,20 +74,20 @@ extension LabError: CustomStringConvertible {
         "lab \(lab) has no node \(name). It has \(known.isEmpty ? "only those that its laptop makes" : abbreviatedList(known))."
     case .notRunning(let name):
       return "lab \(name) is not running. `swarmlab up\(labNameOptionUnlessDefault(forLab: name))` starts it again, "
-        + "`swarmlab down\(labNameOptionUnlessDefault(forLab: name))` clears it away."
+        + "`swarmlab down\(labNameOptionUnlessDefault(forLab: name))` deletes it with all its data."
     case .stillStarting(let name):
       return
         "lab \(name) is still starting: its nodes answer once it is up. `swarmlab status\(labNameOptionUnlessDefault(forLab: name))` shows "
-        + "it, `swarmlab down\(labNameOptionUnlessDefault(forLab: name))` ends it."
+        + "it, `swarmlab stop\(labNameOptionUnlessDefault(forLab: name))` stops it."
     case .alreadyRunning(let name, let pid):
       let process = pid.map { " (process \($0))" } ?? ""
       return
         "lab \(name) is running already\(process). `swarmlab status\(labNameOptionUnlessDefault(forLab: name))` shows it, "
-        + "`swarmlab down\(labNameOptionUnlessDefault(forLab: name))` ends it, `swarmlab up --name OTHER` makes another."
+        + "`swarmlab stop\(labNameOptionUnlessDefault(forLab: name))` stops it and keeps its data, `swarmlab up --name OTHER` makes another."
     case .madeDifferently(let name, let what):
       return
         "lab \(name) was made with \(what). `swarmlab up\(labNameOptionUnlessDefault(forLab: name))` without options resumes it, "
-        + "`swarmlab down\(labNameOptionUnlessDefault(forLab: name))` clears it away."
+        + "`swarmlab up --name OTHER` makes another, `swarmlab down\(labNameOptionUnlessDefault(forLab: name))` deletes it with all its data."
     case .pathTooLong(let path):
       return "the socket path \(path) is \(path.utf8.count) bytes long, and clients take 100 at most. "
         + "Choose a shorter --name, or set XDG_RUNTIME_DIR to a shorter folder."
@@ -100,7 +100,7 @@ extension LabError: CustomStringConvertible {
     case .damaged(let path, let why):
       return
         "\(displayPath(path)) is not a valid lab file: \(why). Put it back from a copy, if there is one; `swarmlab down` would "
-        + "remove the whole lab."
+        + "delete the whole lab."
     case .laterFormat(let path, let format):
       return
         "\(displayPath(path)) is of format \(format), which a later swarmlab wrote; this one (\(BuildVersion.version)) knows formats up to "

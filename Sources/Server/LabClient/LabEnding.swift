@@ -35,9 +35,42 @@ extension LabFolder {
     throw .refused("lab \(name) keeps being restarted by another process.")
   }
 
+  /// Throws if the lab has real containers, which its engine knows by the lab's name.
+  public func checkCanBeSetAside() throws(LabError) {
+    if (try? readConfiguration())?.real == nil { return }
+    throw .refused("lab \(name) has real containers, so it was left as it is. Start the incident with --name OTHER.")
+  }
+
+  /// Stops the lab and renames it, so that another can have its name. Returns the new name.
+  public func setAside() throws(LabError) -> String {
+    try checkCanBeSetAside()
+    try terminateLockHolder(timeout: LabFolder.stopTimeout)
+    let lock = try folders.acquireGlobalLock()
+    defer { withExtendedLifetime(lock) {} }
+    if let holder { throw .alreadyRunning(name, pid: holder.pid) }
+    let stem = name.prefix(50) + "-kept"
+    var target = folders.labFolder(named: String(stem))
+    var number = 1
+    while Files.exists(target.path) {
+      number += 1
+      target = folders.labFolder(named: "\(stem)\(number)")
+    }
+    // The dashboard's address stays with the name.
+    try Files.removeFile(dashboardPath)
+    try ReplacedLabs(of: self).renameLab(to: target, holdingGlobalLock: lock)
+    return target.name
+  }
+
   /// Waits up to 30 s for a stopping lab to exit.
   public func waitUntilStopped() {
     for _ in 0..<3_000 where status == .stopping && !InterruptHandler.isRaised { usleep(10_000) }
+  }
+
+  /// Waits up to 30 s for a lab that another process is starting.
+  public func waitUntilStarted() throws(LabError) {
+    // That process holds the global lock from before it makes the lab's folder until it has locked the lab.
+    if !isRunning { _ = try folders.acquireGlobalLock() }
+    for _ in 0..<3_000 where status == .starting && !InterruptHandler.isRaised { usleep(10_000) }
   }
 
   /// Sends SIGTERM to the lock's holder and waits for the lock to be released. Sends SIGKILL after the timeout.

@@ -93,7 +93,7 @@ public struct ServerLauncher {
   private var stillStartingMessage: String {
     let name = folder.name == LabNameRules.standard ? "" : " --name \(folder.name)"
     return "lab \(folder.name) goes on starting in the background. `swarmlab status\(name)` shows it, "
-      + "`swarmlab down\(name)` ends it."
+      + "`swarmlab stop\(name)` stops it."
   }
 
   /// Reaps the exited server process, and returns whether a signal terminated it. The signal may come from `swarmlab

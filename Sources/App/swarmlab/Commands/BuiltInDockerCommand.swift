@@ -48,7 +48,7 @@ struct BuiltInDockerCommand: ParsableCommand {
   /// docker …` before the arguments are parsed.
   func run() throws {
     throw BuiltInDockerCLIRunner.run(
-      arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.name, arguments: arguments))
+      arguments, dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: lab.givenName, arguments: arguments))
   }
 
   /// Returns the engine address that the built-in docker CLI connects to. `--help` and `--version` need no lab.
@@ -70,7 +70,7 @@ struct BuiltInDockerCommand: ParsableCommand {
 
   private static func resolveDockerHost(ofLab name: String?) throws -> String {
     let folders = try LabFolderLocator.current()
-    let isStandard = name == nil || name == LabNameRules.standard
+    let isStandard = name == nil || name == LabNameRules.standard && LabOfDocker.otherName == nil
     if isStandard, let host = CommandLineIO.environmentVariable("DOCKER_HOST"), folders.isLabHost(host) { return host }
     if isStandard, let host = CommandLineIO.environmentVariable("DOCKER_HOST"), host.hasPrefix("ssh://"),
       let login = try NodeLogin.find([RemoteLocation(destination: host).host]).values.first
@@ -78,6 +78,7 @@ struct BuiltInDockerCommand: ParsableCommand {
       try login.connect()
       return login.folder.sockets.dockerHost(forNode: login.node)
     }
+    if name == nil { LabOfDocker.warnIfNotStandard() }
     let own = name == nil ? CommandLineIO.environmentVariable("SWARMLAB_LAB") : nil
     let lab = name ?? LabNameRules.standard
     try LabNameRules.validate(lab, objectKind: "lab")

@@ -8,7 +8,7 @@ import OSSupport
 struct CreateNodeContextCommand: ParsableCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "context", abstract: "Create a Docker context for a node and print its name.",
-    discussion: "`swarmlab down` removes the context.\n\nExample:\n  swarmlab context manager1 --use")
+    discussion: "The context is deleted with the lab.\n\nExample:\n  swarmlab context manager1 --use")
 
   @OptionGroup var lab: LabNameOption
   @Flag(help: "Also make it docker's current context.") var use: Bool = false
@@ -16,9 +16,8 @@ struct CreateNodeContextCommand: ParsableCommand {
 
   func run() throws {
     let folder = try lab.existingLabFolder()
-    if let node { try folder.checkMachineExists(node) }
+    let node = try node.map(folder.findMachine) ?? folder.readConfiguration().nodes.first?.name
     try folder.checkRunning()
-    let node = try node ?? folder.readConfiguration().nodes.first?.name
     let host = try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()
     let name = "swarmlab-\(folder.name)-\(node ?? "laptop")"
     do throws(CLIError) {

@@ -26,7 +26,8 @@ struct DashboardCommand: ParsableCommand {
       try LiveLabSession.prepareLab(folder, for: lesson)
     }
     CommandLineIO.printLine(address)
-    if !noOpen, CommandLineIO.isInteractive, let opener = DashboardCommand.opener.flatMap(CommandLineIO.executablePath)
+    if !noOpen, CommandLineIO.isInteractive,
+      let opener = DashboardCommand.opener.flatMap({ CommandLineIO.executablePath(of: $0) })
     {
       _ = try ChildProcess.spawn(opener, commandLine: [opener, address], fileDescriptors: [nil, nil, nil])
     }

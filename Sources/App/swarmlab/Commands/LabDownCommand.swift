@@ -16,6 +16,11 @@ struct LabDownCommand: ParsableCommand {
 
   func run() throws {
     let folder = try lab.labFolder().isAbandonedCopy ? lab.labFolder() : lab.existingLabFolder()
+    if lab.givenName == nil, LabOfDocker.otherName != nil, CommandLineIO.canAsk,
+      !CommandLineIO.confirm("Delete lab \(folder.name) with all its data?")
+    {
+      throw LabError.refused("nothing was deleted. Choose the lab with --name.")
+    }
     let engine = (try? folder.readConfiguration())?.realEngine
     let remainders = try folder.stopAndRemove() + ReplacedLabs(of: folder).removeAll()
     do { try folder.contexts.removeAllOwnedContexts() } catch {

@@ -162,6 +162,7 @@ struct LessonLabNameOption: ParsableArguments {
 
   /// Returns the lab's folder, whether or not the lab exists.
   static func labFolder(_ name: String?) throws -> LabFolder {
+    if name == nil { LabOfDocker.warnIfNotStandard() }
     let name = name ?? LabNameRules.standard
     try LabNameRules.validate(name, objectKind: "lab")
     return try LabFolderLocator.current().labFolder(named: name)

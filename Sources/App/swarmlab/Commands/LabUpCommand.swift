@@ -44,7 +44,7 @@ struct LabUpCommand: ParsableCommand {
   var node: [String] = []
   @Option(
     name: [.customShort("f"), .customLong("file")],
-    help: ArgumentHelp("Create a node for each docker:dind service of this Compose file.", valueName: "file"))
+    help: ArgumentHelp("Start this Compose file. Its docker:dind services are the nodes.", valueName: "file"))
   var file: String?
   @Option(
     name: .customLong("lab"),
@@ -180,6 +180,11 @@ struct LabUpCommand: ParsableCommand {
     let lessonFile = try lesson.map { try LabFileLoader.readLesson($0, for: folder) }
     var hasSetupFailed = false
     func finishStarting(_ plan: LabConfiguration, isNew: Bool) {
+      do { if isNew, let file { try ComposeLab(at: file).start(in: folder, plan: plan) } } catch {
+        CommandLineIO.writeError("swarmlab: \(error)")
+        hasSetupFailed = true
+        return
+      }
       // A session moves the files that an earlier build kept at the nodes' prompts.
       do { if Files.exists(folder.progressPath) { _ = try LiveLabSession(folder, lesson: nil) } } catch {
         CommandLineIO.writeError("swarmlab: the prompts' files could not be moved to their nodes: \(error)")
@@ -218,10 +223,6 @@ struct LabUpCommand: ParsableCommand {
         try launcher.launch(
           holding: hold, onProgress: { CommandLineIO.showProgress($0) }, onNotice: { CommandLineIO.writeError($0) })
         CommandLineIO.showProgress("")
-        if isNew, let file {
-          try ComposeNonNodeServices(file: file, services: nonNodeServiceNames(in: file)).startServices(
-            forLab: folder)
-        }
         finishStarting(plan, isNew: isNew)
         if !isNew { _ = try tryAddMissingNodes(folder) }
       }
@@ -234,10 +235,6 @@ struct LabUpCommand: ParsableCommand {
   }
 
   private static func randomSeed() -> UInt64 { UInt64.random(in: 1...999_999_999) }
-
-  private func nonNodeServiceNames(in file: String) throws -> [String] {
-    try ComposeDockerInDockerNodes(at: file).others
-  }
 
   /// Adds nodes until the lab has the requested `--managers` and `--workers`. Returns whether any node was added.
   private func tryAddMissingNodes(_ folder: LabFolder) throws -> Bool {
@@ -275,7 +272,7 @@ struct LabUpCommand: ParsableCommand {
       plan.block = try folder.folders.findFreeLoopbackAddressBlock()
       guard let hold = try folder.createAndLockFolderForCopy(plan, holdingGlobalLock: lock) else {
         throw LabError.refused(
-          "there is a lab \(folder.name) already. Choose another name, or remove it: `\(CommandLineIO.program) down\(lab.nameArgument)`."
+          "there is a lab \(folder.name) already. Choose another name, or delete it with all its data: `\(CommandLineIO.program) down\(lab.nameArgument)`."
         )
       }
       return (hold, plan, true)
@@ -344,7 +341,11 @@ struct LabUpCommand: ParsableCommand {
   private func configurationsAreEquivalent(_ existing: LabConfiguration, _ requested: LabConfiguration) -> Bool {
     var catalog: ImagePersonaCatalog = requested.catalog
     catalog.enforcesStartChecks = existing.catalog.enforcesStartChecks  // No option sets it, and older labs lack it.
-    return existing.nodes == requested.nodes && existing.managers == requested.managers
+    // An earlier build read less of a Compose file, and made no nodes itself if any service had a script.
+    let isOfEarlierReading =
+      requested.isComposed && !existing.isComposed && !machines.areGiven
+      && (existing.nodes.isEmpty || requested.nodes.map(\.name).allSatisfy(existing.nodes.map(\.name).contains))
+    return (existing.nodes == requested.nodes || isOfEarlierReading) && existing.managers == requested.managers
       && existing.catalog == catalog
       && existing.real == requested.real && existing.machineDefaults == requested.machineDefaults
   }
@@ -353,7 +354,7 @@ struct LabUpCommand: ParsableCommand {
   func makeLabConfiguration(_ folder: LabFolder, for lessonFile: Lesson?, addressBlock block: Int, seed: UInt64) throws
     -> LabConfiguration
   {
-    let nodes: [LabConfiguration.Node]
+    var nodes: [LabConfiguration.Node]
     var managerCount = 0
     if let lessonFile {
       managerCount = lessonFile.managers
@@ -361,8 +362,9 @@ struct LabUpCommand: ParsableCommand {
         lessonFile.initialNodes().map { ($0.name, $0.address) },
         daemonFlags: lessonFile.initialNodes().map { lessonFile.document.daemonFlags(ofNode: $0.name) })
     } else if let file {
-      let compose = try ComposeDockerInDockerNodes(at: file)
-      nodes = try makeNodeConfigurations(compose.nodes.map { ($0.name, nil) }, daemonFlags: compose.nodes.map(\.daemon))
+      let compose = try ComposeLab(at: file)
+      nodes = try makeNodeConfigurations(compose.machines.map { ($0.name, nil) })
+      nodes = try compose.plannedNodes(among: nodes)
     } else if bare || empty {
       nodes = try makeNodeConfigurations(node.map(parseNodeNameAndAddress))
     } else {
@@ -380,6 +382,7 @@ struct LabUpCommand: ParsableCommand {
       catalog: try lessonFile.map { try images.loadPersonaCatalog(of: $0.document, in: $0.path) }
         ?? images.loadPersonaCatalog(),
       real: try real.makeRealEngineSettings(for: folder))
+    plan.isComposed = file != nil
     plan.machineDefaults = lessonFile?.document.machineDefaults ?? DaemonFlags()
     guard machines.areGiven else { return plan }
     try RequestedMachines(machines, nodeNames: nodes.map(\.name)).apply(to: &plan)
@@ -448,7 +451,8 @@ struct LabUpCommand: ParsableCommand {
     if json { return }
     let status = try? LabControlSocketClient(folder).get("/status")
     let machines = status?["nodes"].array ?? []
-    let names = plan.nodes.isEmpty ? machines.compactMap { $0["name"].string } : plan.nodes.map(\.name)
+    let names =
+      plan.nodes.isEmpty || plan.isComposed ? machines.compactMap { $0["name"].string } : plan.nodes.map(\.name)
     CommandLineIO.printLine("Lab \(plan.name) is up: \(plan.summary(machineCount: names.count)), seed \(plan.seed).")
     if let real = plan.real { CommandLineIO.printLine("Its real containers run on \(real.host).") }
     if !isNew, let now = try? folder.readConfiguration(), now.block != plan.block {

@@ -22,7 +22,7 @@ struct NodeExecCommand: ParsableCommand {
 
   func run() throws {
     let folder = try lab.existingLabFolder()
-    try folder.checkMachineExists(node)
+    let node = try folder.findMachine(node)
     try folder.checkRunning()
     let arguments = command.first == "--" ? Array(command.dropFirst()) : command
     guard let program = arguments.first else {

@@ -32,8 +32,8 @@ struct OpenShellCommand: ParsableCommand {
   @Flag(help: "Let ssh, scp and sftp refuse every host that is not a node of the lab.") var onlyNodes: Bool = false
 
   func run() throws {
-    let folder = try node == nil ? lab.findOrCreateRunningLab() : lab.existingLabFolder()
-    if let node { try folder.checkMachineExists(node) }
+    let folder = try self.node == nil ? lab.findOrCreateRunningLab() : lab.existingLabFolder()
+    let node = try self.node.map(folder.findMachine)
     try folder.checkRunning()
     let host = try node.map(folder.sockets.dockerHost) ?? folder.clientMachineDockerHost()
     let proxy = try LabControlSocketClient(folder).get("/ports")["proxy"].string

@@ -1,4 +1,6 @@
+import LabClient
 import ArgumentParser
+import EmbeddedFiles
 import LabStore
 import Lessons
 import OSSupport
@@ -39,7 +41,11 @@ struct RecreateLabCommand: ParsableCommand {
   }
 
   /// Replaces the lab with a new one that has the lesson's required nodes. The dashboard's URL stays the same.
-  static func recreateLab(_ folder: LabFolder, for lesson: Lesson, section: Int? = nil) throws {
+  ///
+  /// A replaced lab is kept only for a while. With `keepingLab` it is renamed instead, and so is a lab without a lesson
+  /// that gives way to a generated incident.
+  static func recreateLab(_ folder: LabFolder, for lesson: Lesson, section: Int? = nil, keepingLab: Bool = false) throws
+  {
     try folder.folders.createDirectories()
     let old = try? folder.readConfiguration()
     // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
@@ -49,6 +55,12 @@ struct RecreateLabCommand: ParsableCommand {
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
     let page = try? Files.read(folder.dashboardPath)
     let hadShell = Files.exists(folder.shellPath)
+    let givesWay = BuiltInLabs.incidentLevel(of: lesson.path) != nil && !Files.exists(folder.lessonPath)
+    if folder.hasContent, keepingLab || givesWay {
+      let name = try folder.setAside()
+      CommandLineIO.writeError(
+        "Your lab is stopped and kept as \(name). `\(CommandLineIO.program) up --name \(name)` starts it again.")
+    }
     let failure = try lesson.recreateLab(in: folder, plan: plan, section: section) {
       try old?.realEngine?.removeLabResources()
       if hadShell { try BuiltInProgramSymlinks.createLinks(in: folder) }

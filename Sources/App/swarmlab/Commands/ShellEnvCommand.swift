@@ -50,7 +50,7 @@ struct ShellEnvCommand: ParsableCommand {
 
   private func exportStatements() throws -> [String] {
     let folder = try lab.existingLabFolder()
-    if let node { try folder.checkMachineExists(node) }
+    let node = try node.map(folder.findMachine)
     try folder.checkRunning()
     var saved = saved
     for name in changed where !saved.contains(where: { $0.key == name }) {

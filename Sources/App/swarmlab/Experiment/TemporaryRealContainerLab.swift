@@ -101,7 +101,7 @@ struct TemporaryRealContainerLab {
     } catch {
       throw LabError.refused(
         "the experiment's containers could not be removed: \(error)\n"
-          + "Once the engine answers, run `\(CommandLineIO.program) down --name \(folder.name)`.")
+          + "Once the engine answers, delete it with `\(CommandLineIO.program) down --name \(folder.name)`.")
     }
   }
 }

@@ -21,8 +21,12 @@ extension ClusterControlSubcommand {
 
 /// The `--name` option, which selects a lab.
 package struct LabNameOption: ParsableArguments {
-  @Option(help: ArgumentHelp("The name of the lab. $SWARMLAB_LAB sets the default.", valueName: "lab"))
-  package var name: String = LabNameRules.standard
+  @Option(
+    name: .customLong("name"),
+    help: ArgumentHelp("The name of the lab. (default: $SWARMLAB_LAB, or lab)", valueName: "lab"))
+  package var givenName: String?
+
+  package var name: String { givenName ?? LabNameRules.standard }
 
   package init() {}
 

@@ -18,6 +18,7 @@ const lessonGroups = [
 ];
 
 export class LessonPicker {
+  #isStudent = false;
   #dialog = el('dialog', { id: 'lessons', 'aria-labelledby': 'lessons-title' });
   #status = el('p', { role: 'status' });
   #workspace;
@@ -29,6 +30,7 @@ export class LessonPicker {
 
   async open() {
     const { lessons = [], replaced = [], student, message } = await requestJSON(`${labPath}about`);
+    this.#isStudent = Boolean(student);
     const groups = groupBy(lessonsInPageLanguage(lessons), lesson => lesson.id.match(/^([012](?=\d\d\D)|incident(?=-[123]\.))/)?.[1]);
     const canRestart = this.#currentID || student;
     this.#dialog.replaceChildren(
@@ -94,7 +96,10 @@ export class LessonPicker {
   }
 
   async #start(body, question) {
-    const warning = t('A new lab replaces this one. Under Lessons, you can bring back the last three, except those with real containers.');
+    const isRenamed = !this.#isStudent && !this.#currentID && body.id?.startsWith('incident-');
+    const warning = isRenamed
+      ? t('Your lab is stopped, and kept under a name that ends in “-kept”. swarmlab ls shows it.')
+      : t('A new lab replaces this one. Under Lessons, you can bring back the last three, except those with real containers.');
     if (confirm(`${question} ${warning}`)) await this.#replaceLab(body);
   }
 

@@ -239,11 +239,6 @@ public struct LabFolder: Sendable {
       || Files.size(of: disksPath) > 0 && !Files.isFolder(disksPath)
   }
 
-  /// Throws unless the lab has a machine with this name. Machines that were added after creation count.
-  public func checkMachineExists(_ name: String) throws(LabError) {
-    if !Files.isSocket(sockets.nodeSocketPath(forNode: name)) { _ = try readConfiguration().nodeIndex(named: name) }
-  }
-
   /// Returns the `DOCKER_HOST` value for the engine on this lab's simulated client machine, which is not a swarm node.
   public func clientMachineDockerHost() throws(LabError) -> String {
     sockets.dockerHost(forNode: LabSocketFolder.clientMachineName(avoiding: try readConfiguration().nodes.map(\.name)))

@@ -50,9 +50,7 @@ package struct ReplacedLabs: Sendable {
   package func replaceLab(bringingBack id: Int64? = nil, holdingGlobalLock lock: FileLock) throws(LabError) {
     let restored = try id.map(folder(withID:))
     if lab.hasContent, !Files.exists(lab.unfinishedPath), (try? lab.readConfiguration())?.real == nil {
-      _ = try lab.sockets.removeStaleSockets(for: lab)
-      // Its record of the socket folder would lead to the sockets of the lab that takes its place.
-      try Files.removeFile(lab.socketsPointerPath)
+      try releaseSockets()
       try Files.makeFolder(keptLabs.state)
       let now = SystemTimeSource.system.date().unixNanoseconds / 1_000_000_000
       let latest = Files.visibleEntryNames(in: keptLabs.state).compactMap { Int64($0) }.max() ?? 0
@@ -68,6 +66,21 @@ package struct ReplacedLabs: Sendable {
       if kept.isEmpty || bytes <= Self.maximumBytes { kept.append(name) }
     }
     try remove(keeping: kept, holdingGlobalLock: lock)
+  }
+
+  /// Gives another name to the lab, which no process may hold, and to the labs that it has replaced.
+  package func renameLab(to target: LabFolder, holdingGlobalLock lock: FileLock) throws(LabError) {
+    try releaseSockets()
+    try Self.move(lab, to: target)
+    if Files.isFolder(keptLabs.state), rename(keptLabs.state, ReplacedLabs(of: target).keptLabs.state) != 0 {
+      throw .system(doing: "move", keptLabs.state, errno)
+    }
+  }
+
+  private func releaseSockets() throws(LabError) {
+    _ = try lab.sockets.removeStaleSockets(for: lab)
+    // Its record of the socket folder would lead to the sockets of the lab that takes its place.
+    try Files.removeFile(lab.socketsPointerPath)
   }
 
   /// Removes all kept labs. Returns the unrelated files that were left in place.

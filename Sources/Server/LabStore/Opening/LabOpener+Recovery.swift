@@ -97,7 +97,7 @@ extension LabOpener {
     }
     throw .refused(
       "\(damage) Neither the journal nor an earlier state can take its place, and nothing was changed. Put the file back "
-        + "from a copy, or remove the lab with `swarmlab down`.")
+        + "from a copy, or delete the lab and all its data with `swarmlab down`.")
   }
 
   // MARK: Crashes

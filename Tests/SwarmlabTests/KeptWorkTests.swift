@@ -1,0 +1,81 @@
+import Foundation
+import Testing
+
+/// Commands that could cost users their work: by replacing a lab, meaning another one, or undoing too much.
+@Suite struct KeptWorkTests {
+  private static let twoLabs = """
+    swarmlab up --workers 1 >&2; swarmlab up --name other --bare --node elsewhere >&2
+    eval "$(swarmlab env elsewhere --name other --shell bash)"
+
+    """
+
+  @Test func anIncidentRenamesTheUsersLabWhichOutlivesIt() throws {
+    let lines = try Command().script(
+      """
+      swarmlab up --workers 0 >&2; echo x | swarmlab docker config create my-work - >&2
+      swarmlab lab incident --seed 1 --only forgotten-drain --start one.lab.md 2>&1 | grep -o 'kept as [a-z-]*'
+      swarmlab down >&2; swarmlab up --name lab-kept >&2; swarmlab docker --name lab-kept config ls --format '{{.Name}}'
+      """
+    ).lines
+    #expect(lines == ["kept as lab-kept", "my-work"])
+  }
+
+  @Test func aRunningLabAdvisesStopAndAStoppedOneSaysThatDownDeletes() throws {
+    let command = try Command()
+    try command.run("up", "--workers", "0")
+    let running = try command.run("up").error
+    #expect(running.contains("`swarmlab stop`") && !running.contains("down"))
+    try command.run("stop")
+    #expect(try command.run("ports").error.contains("`swarmlab down` deletes it"))
+    #expect(try command.run("up", "--empty").error.contains("`swarmlab down` deletes it"))
+  }
+
+  @Test func aCommandWithoutANameSaysThatDockerPointsAtAnotherLab() throws {
+    let lines = try Command().script(
+      Self.twoLabs + """
+        swarmlab chaos kill worker1 2>&1; swarmlab chaos heal all --name lab 2>&1
+        swarmlab docker info -f '{{.Name}}' 2>&1; swarmlab docker --name lab info -f '{{.Name}}' 2>&1
+        """
+    ).lines
+    let warning =
+      "swarmlab: this command acts on lab lab, but docker points at lab other. For that one, add --name other."
+    #expect(lines == [warning, "elsewhere", "manager1"])
+  }
+
+  @Test(.enabled(if: Command.has("python3"))) func downThenAsksOnATerminal() throws {
+    let lines = try Command().script(
+      Self.twoLabs + """
+        for answer in n y; do
+          echo $answer | python3 -c 'import pty; pty.spawn(["swarmlab", "down"])' | grep -o 'Delete lab lab'
+          echo $(ls labs)
+        done
+        """
+    ).lines
+    #expect(lines == ["Delete lab lab", "lab other", "Delete lab lab", "other"])
+  }
+
+  @Test func shellsThatStartTogetherOrInsideEachOtherKeepTheirPrograms() throws {
+    let lines = try Command().script(
+      """
+      rm docker docker-machine; printf '#!/bin/sh\\necho fine\\n' >docker; chmod +x docker
+      job() { swarmlab shell -c 'for i in 1 2 3 4 5; do docker ps; command -v docker-machine >&2 || echo gone; done' || echo failed; }
+      for round in 1 2 3; do for i in 1 2 3 4; do job & done; wait; done | cat
+      swarmlab shell -c 'swarmlab shell -c "docker ps"'
+      """
+    ).lines
+    #expect(lines == Array(repeating: "fine", count: 61))
+  }
+
+  @Test(.enabled(if: Command.has("curl"))) func aRewindLeavesTheCommandOfAnotherClient() throws {
+    let lines = try Command().script(
+      """
+      swarmlab up --workers 0 >&2; eval "$(swarmlab env manager1 --shell bash)"
+      echo x | docker config create first - >&2
+      curl -sf --unix-socket "${DOCKER_HOST#unix://}" -H 'User-Agent:' -H 'Content-Type: application/json' \\
+        -d '{"Name":"second","Data":"eA=="}' http://localhost/configs/create >&2
+      swarmlab clock rewind >&2; docker config ls --format '{{.Name}}'
+      """
+    ).lines
+    #expect(lines == ["first"])
+  }
+}
