@@ -1,0 +1,2 @@
+image: greeter
+serves: {8080: {page: "hello\n"}}
