@@ -3,51 +3,26 @@
 .NOTPARALLEL:
 .PHONY: help setup quick build install uninstall dist test test-slow test-integration test-release test-all fmt lint lint-scripts \
   macos labs incidents released real backend browser screenshots walk kills clients registry packages chaos fuzz replay golden \
-  bench bench-build bench-storage bench-rewind bench-class history proto docs
+  bench bench-build bench-storage bench-rewind bench-class history proto docs compatibility record-release valgrind swiftbuild
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
-SWARMLAB ?= .build/debug/swarmlab
-# The test targets of `make test`. All others belong to `make test-slow`.
-QUICK_TESTS := RecordedSwarmTests SimulationTests SimBaseTests SimKernelTests EngineTests WorkloadsTests \
-  DataplaneTests AllocatorTests SchedulerTests OrchestratorTests DispatcherTests LeaderTests WorkerTests
+QUICK := .build/quick/debug/swarmlab
+SWARMLAB ?= $(QUICK)
 PREFIX ?= /usr/local
 # sh does not expand the tilde of PREFIX=~/.local.
 TARGET := $(DESTDIR)$(patsubst ~/%,$(HOME)/%,$(PREFIX))
 
-help:  ## list the targets
-	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1|\2/p' Makefile | awk -F'|' '{ printf "%-24s %s\n", $$1, $$2 }'
+help:
+	@sed -n 's/^\([a-z-]*\):.*## \(.*\)/  make \1|\2/p; s/^## //p' Makefile | \
+	  awk -F'|' 'NF == 1 { print (NR > 1 ? "\n" : "") $$1 } NF > 1 { printf "%-24s %s\n", $$1, $$2 }'
 
-setup:  ## check that what a build needs is there, and say what is not
-	@sh scripts/setup
+## Every day
 
-quick:  ## build the quick binary, .build/debug/swarmlab
-	@sh scripts/is-current debug || sh scripts/build quick
+quick:  ## build the quick binary, which ./swarmlab runs
+	@sh scripts/is-current $(QUICK) || sh scripts/build quick
 
-build:  ## build the optimised binary, .build/release/swarmlab
-	@sh scripts/is-current release || sh scripts/build optimised
-
-install: build  ## install it with completions and a man page; PREFIX=/usr/local
-	@sh scripts/install "$(TARGET)"
-
-uninstall:  ## remove what `install` wrote; labs stay
-	@sh scripts/install --remove "$(TARGET)"
-
-dist: build  ## write an archive, a .deb, a container image and checksums into dist/
-	@sh scripts/dist
-
-test:  ## the simulator's unit tests, real swarms' transcripts and the corpus of shell lines, on the quick build
-	@SWARMLAB_TEST_TARGETS='$(QUICK_TESTS)' sh scripts/unit
-
-test-slow:  ## all other Swift tests, storms, labs, released folders and a short fuzz, on the quick build
-	@sh scripts/test-slow $(QUICK_TESTS)
-
-test-integration: quick  ## test the quick build with a browser, real engines, other people's clients, and kills
-	@sh scripts/test-integration
-
-test-release: labs incidents released history chaos fuzz walk packages  ## long random tests, the optimised build and its packages
-	@$(MAKE) --no-print-directory kills SWARMLAB=$(OPTIMISED)
-
-test-all: lint lint-scripts test test-slow macos test-integration test-release  ## every suite
+test:  ## run every Swift test; ONLY=Raft builds and runs one target
+	@sh scripts/unit
 
 fmt:  ## format the Swift sources
 	@swift format -i -r -p $(SWIFT_SOURCES)
@@ -55,15 +30,55 @@ fmt:  ## format the Swift sources
 lint:  ## lint the Swift sources
 	@swift format lint --strict -r -p $(SWIFT_SOURCES)
 
+docs:  ## generate docs/reference/commands.md
+	@SWARMLAB_LAB= ./swarmlab manual --markdown >docs/reference/commands.md
+
+golden:  ## rewrite the expected texts of the tests; read the difference before it is committed
+	@UPDATE_GOLDEN=1 sh scripts/unit
+	@git --no-pager diff --stat -- Tests
+
+build:  ## build the optimised binary, .build/release/swarmlab
+	@sh scripts/is-current $(OPTIMISED) || sh scripts/build optimised
+
+install: build  ## install it with completions and a man page; PREFIX=/usr/local
+	@sh scripts/install "$(TARGET)"
+
+uninstall:  ## remove what `install` wrote; labs stay
+	@sh scripts/install --remove "$(TARGET)"
+
+## Before a change lands, or a release
+
+test-slow:  ## labs, lessons in a running lab, incidents, released folders and a short fuzz, on the quick build
+	@sh scripts/test-slow
+
+compatibility: quick  ## compare results with those of the last release; ARGS=NAME for one file of the corpus
+	@python3 -B scripts/compatibility check $(SWARMLAB) $(ARGS)
+
+test-integration: quick  ## test the quick build with a browser, real engines, other people's clients, and kills
+	@sh scripts/test-integration
+
 lint-scripts:  ## lint shell, Python, JavaScript and the workflow, and check their types
 	@sh scripts/lint-scripts
 
 macos:  ## type-check the sources for macOS, on Linux
 	@sh scripts/macos
 
+test-release: labs incidents released history chaos fuzz walk valgrind swiftbuild packages  ## long random tests, the optimised build and its packages
+	@$(MAKE) --no-print-directory kills SWARMLAB=$(OPTIMISED)
+
+test-all: lint lint-scripts test test-slow compatibility macos test-integration test-release  ## every suite
+
+dist: build  ## write an archive, a .deb, a container image and checksums into dist/
+	@sh scripts/dist
+
+record-release:  ## build the last release, and record its results; ARGS=NAME for one file of the corpus
+	@sh scripts/record-release $(ARGS)
+
+## Parts of those suites
+
 # A unit test shows that the Korean versions have the same commands and outputs.
 labs: build  ## test every lab and its exercises on five seeds
-	@echo $(filter-out %.ko.lab.md,$(wildcard labs/*.lab.md)) | \
+	@. scripts/overwrite-freed-memory.sh; echo $(filter-out %.ko.lab.md,$(wildcard labs/*.lab.md)) | \
 	  xargs -n 2 -P "$$(getconf _NPROCESSORS_ONLN)" $(OPTIMISED) lab test --strict
 
 incidents: build  ## generate, solve and explain incidents; ARGS="FIRST-SEED LAST-SEED"
@@ -80,9 +95,6 @@ backend: quick  ## run labs with --backend on three Dockers of the test's own; n
 
 browser: quick  ## test the dashboard in headless Chromium
 	@sh scripts/browser
-
-screenshots: quick  ## take the pictures of the README anew
-	@sh scripts/browser screenshots.py
 
 walk: build  ## take random walks through all that a user can do to a lab; ARGS="FIRST-SEED LAST-SEED LENGTH"
 	@WALK="$(or $(ARGS),3 8 200)" WALK_BINARY="$(CURDIR)/$(OPTIMISED)" sh scripts/unit --filter RandomWalkTests
@@ -109,12 +121,16 @@ fuzz:  ## look for inputs that trap or hang; ARGS="COUNT SEED"
 	@sh scripts/build bench
 	@sh scripts/fuzz $(ARGS)
 
-replay:  ## run a journal again; FILE=a lab's folder
-	@./swarmlab replay $(FILE)
+history:  ## compare the histories of 50 seeds between processes, and the quick build with the optimised one
+	@sh scripts/history
 
-golden:  ## rewrite the expected texts of the tests; read the difference before it is committed
-	@UPDATE_GOLDEN=1 sh scripts/unit
-	@git --no-pager diff --stat -- Tests
+valgrind: quick build  ## run both builds under valgrind
+	@sh scripts/valgrind $(QUICK) $(OPTIMISED)
+
+swiftbuild:  ## build the last commit with Swift Build, and start a lab
+	@sh scripts/swiftbuild
+
+## Benchmarks
 
 bench: build  ## print the figures for docs/internals/benchmarks.md; ARGS=simulation needs valgrind, ARGS=served python3, wrk, nginx, haproxy, docker.io and busybox-static
 	@sh scripts/build bench
@@ -132,11 +148,16 @@ bench-rewind: build  ## time a rewind beside a fresh `up`
 bench-class: build  ## measure a class of 100 scripted students; ARGS="STUDENTS SECONDS"
 	@sh scripts/bench-class $(ARGS)
 
-history:  ## compare the histories of 50 seeds between processes, and the quick build with the optimised one
-	@sh scripts/history
+## Other tools
+
+setup:  ## check that what a build needs is there, and say what is not
+	@sh scripts/setup
+
+replay:  ## run a journal again; FILE=a lab's folder
+	@./swarmlab replay $(FILE)
+
+screenshots: quick  ## take the pictures of the README anew
+	@sh scripts/browser screenshots.py
 
 proto:  ## generate BuildKit's messages; needs protoc and protoc-gen-swift
 	@cd Sources/Server/BuildKit/Messages && protoc --swift_out=. buildkit.proto
-
-docs:  ## generate docs/reference/commands.md
-	@SWARMLAB_LAB= ./swarmlab manual --markdown >docs/reference/commands.md

@@ -2,7 +2,7 @@
 # What the suites of `make test-all` share. Sourced from the repository's root.
 
 # The binary under test.
-SWARMLAB=${SWARMLAB:-$PWD/.build/debug/swarmlab}
+SWARMLAB=${SWARMLAB:-$PWD/.build/quick/debug/swarmlab}
 export SWARMLAB
 
 # Ends a suite that cannot run here. In CI that is a failure.

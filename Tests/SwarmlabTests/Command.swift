@@ -10,6 +10,11 @@ final class Command {
     ?? URL(fileURLWithPath: CommandLine.arguments[0]).deletingLastPathComponent().appendingPathComponent("swarmlab")
     .path
 
+  /// The variables of `scripts/overwrite-freed-memory.sh`, which the binary inherits.
+  private static let allocatorSettings = ProcessInfo.processInfo.environment.filter {
+    ["MALLOC_PERTURB_", "GLIBC_TUNABLES", "MallocScribble"].contains($0.key)
+  }
+
   init() throws {
     home = "/tmp/slv\(ProcessInfo.processInfo.processIdentifier)-\(UInt16.random(in: 0 ... .max))"
     try FileManager.default.createDirectory(atPath: home + "/run", withIntermediateDirectories: true)
@@ -70,7 +75,7 @@ final class Command {
     process.arguments = arguments
     process.environment = [
       "SWARMLAB_HOME": home + "/labs", "XDG_RUNTIME_DIR": home + "/run", "PATH": "/usr/local/bin:/usr/bin:/bin",
-    ].merging(environment) { $1 }
+    ].merging(Self.allocatorSettings) { $1 }.merging(environment) { $1 }
     process.standardInput = FileHandle.nullDevice
     let (out, error) = (home + "/out-\(UUID())", home + "/error-\(UUID())")
     for path in [out, error] { try Data().write(to: URL(fileURLWithPath: path)) }

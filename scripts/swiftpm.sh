@@ -1,0 +1,22 @@
+# shellcheck shell=sh disable=SC2034
+# How the scripts call SwiftPM. docs/internals/adr/0031-two-builds.md explains the choices.
+
+# The native build system is used while SwiftPM has it. $SWARMLAB_BUILD_SYSTEM names another.
+if [ -n "${SWARMLAB_BUILD_SYSTEM:-}" ]; then
+  build_system=$SWARMLAB_BUILD_SYSTEM
+elif swift build --build-system native --version >/dev/null 2>&1; then
+  build_system=native
+else
+  build_system=swiftbuild
+fi
+
+# A plain `swift build` has other flags. If the two shared a folder, each would recompile what the other has built.
+quick_scratch=.build/quick
+
+# Compiling whole modules saves minutes, but Swift Build fails if a flag asks for that.
+quick_flags='-Xswiftc -gnone'
+if [ "$build_system" = native ]; then
+  for flag in -wmo -disable-batch-mode -num-threads "$(getconf _NPROCESSORS_ONLN)" -no-emit-module-separately-wmo; do
+    quick_flags="$quick_flags -Xswiftc $flag"
+  done
+fi
