@@ -89,6 +89,7 @@ let package = Package(
     module("Swarm", "SwarmManager", ["Addresses", "SwarmStore"]),
     module("Swarm", "SwarmWorker", ["Engine", "SwarmModel"]),
     module("Swarm", "Causes", ["EngineTypes"]),
+    module("Swarm", "ServiceReading", ["ImageCatalog", "SwarmModel"]),
 
     module("Cluster", "Builder", ["Archives", "Workloads"]),
     module("Cluster", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"]),
@@ -97,8 +98,9 @@ let package = Package(
     module("Cluster", "Invariants", ["World"]),
     module("Cluster", "Timeline", ["World"]),
     module("Cluster", "Simulation", ["Invariants", "Timeline"]),
-    module("Cluster", "Diagnosis", ["Causes", "EngineAPI"]),
-    module("Cluster", "Explain", ["Diagnosis", "Simulation"]),
+    module("Cluster", "Diagnosis", ["Causes", "EngineAPI", "ServiceReading"]),
+    module("Cluster", "Harm", ["ServiceReading", "Timeline"]),
+    module("Cluster", "Explain", ["Diagnosis", "Harm", "Simulation"]),
     module("Cluster", "Chaos", ["Simulation"]),
 
     .target(name: "CEmbeddedFiles", path: "Sources/Platform/CEmbeddedFiles"),
@@ -133,13 +135,13 @@ let package = Package(
 
     module(
       "Runner", "ClusterControl",
-      ["DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
-    module("Runner", "Capture", ["Causes", "DockerCLI", "EngineTransport", "ImageCatalog", "JQ"]),
+      ["Causes", "DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
+    module("Runner", "Capture", ["Causes", "DockerCLI", "EngineTransport", "JQ", "ServiceReading"]),
     module("Runner", "ImageLocking", ["Capture", "RegistryClient", "Workloads"]),
     module("Runner", "LabFiles", ["Compose", "ClusterControl", "DockerMachineCLI"]),
     module("Runner", "Applications", ["Builder", "Capture", "Personas", "SwarmModel"]),
     module("Runner", "ExperimentPlanning", ["Applications", "Diagnosis", "LabFiles", "Timeline"]),
-    module("Runner", "Scenarios", ["ExperimentPlanning"]),
+    module("Runner", "Scenarios", ["ExperimentPlanning", "Harm"]),
     module("Runner", "ExperimentReports", ["EmbeddedFiles", "Scenarios"]),
     module("Runner", "Experiment", ["ExperimentReports"]),
     module(

@@ -74,7 +74,7 @@ import Testing
   func unknownSetting(assumption: String, exitCode: Int32) throws {
     let plan = try plan("service update --user app --env-add A=CANARY --max-outage 20s s_web" + assumption)
     #expect(plan.exitCode == exitCode)
-    #expect(plan.report.text.includes("what the change of environment.A does"))
+    #expect(plan.report.text.includes("This holds if the real s_web works with the change of environment.A."))
     #expect(plan.report.openingSentences[0].includes("s_web can start, and use its files, as app") == (exitCode == 2))
   }
 

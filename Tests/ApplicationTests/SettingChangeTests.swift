@@ -39,7 +39,7 @@ import Testing
       let judge = SettingJudge(
         change: change, name: "s_app", old: try spec(old), new: try spec(new),
         description: ServiceDescription(role: old.includes("postgres") ? .database : .app), otherHostNames: ["db"],
-        sharedNetworks: ["s_a"])
+        sharedNetworks: ["s_a"], configText: { _ in "" })
       return judge.outcome(of: rule)
     }
   }

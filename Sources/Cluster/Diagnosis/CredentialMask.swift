@@ -1,10 +1,10 @@
+import ServiceReading
 import SimBase
 import SwarmModel
 
 /// Hides credentials in the errors and log lines that a diagnosis quotes.
 struct CredentialMask {
   private static let placeholder: String = "(hidden)"
-  private static let credentialWords: [String] = ["pass", "pwd", "secret", "token", "key", "cred", "auth"]
   /// Shorter values are ordinary words too often.
   private static let shortestValue: Int = 6
 
@@ -52,7 +52,8 @@ struct CredentialMask {
   }
 
   private static func suggestsCredential(_ name: String) -> Bool {
-    let name = name.lowercased()
-    return name.includes(anyOf: credentialWords) && !name.includes(anyOf: ["_file", "_host", "_method"])
+    // A log is hard to read without its user names, which a capture hides.
+    let name = SettingName(name)
+    return name.suggestsCredential && !name.ends(withOneOf: ["user", "username", "login"])
   }
 }

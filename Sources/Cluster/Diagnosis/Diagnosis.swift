@@ -26,6 +26,7 @@ package struct Diagnosis {
       for service in evidence.services where dependents.contains(service.name) == isDependent { examine(service) }
     }
     examineTraffic()
+    examineFlapping()
     for service in evidence.services { examineData(of: service) }
     findings = Finding.Severity.allCases.reversed().flatMap { severity in
       findings.filter { $0.severity == severity }.sorted { $0.services.count > $1.services.count }

@@ -34,7 +34,11 @@ public struct Explanation {
     self.subject = subject
     diagnosis = examiner.diagnose { subject.concerns($0) }
     findings = diagnosis.findings(about: subject)
-    if simulation.world.plan.engine.real == nil {
+    if simulation.world.hasLaptop, simulation.world[simulation.world.laptop].isLeading,
+      simulation.world[simulation.world.laptop].clusterID == examiner.swarm
+    {
+      treat { Treatment(untried: $0.findings, because: "a copy of the lab runs no command on the laptop") }
+    } else if simulation.world.plan.engine.real == nil {
       runQuotedCommands(in: simulation)
       var tester = RemedyTester(from: simulation, swarm: examiner.swarm, isLab: true, isCancelled: isCancelled)
       treatInLab(with: &tester)
@@ -59,11 +63,15 @@ public struct Explanation {
       guard goal.findings.allSatisfy({ $0.canBeTriedOnCopy || !$0.isProblem }) else {
         return untried("a copy of the swarm has neither its programs nor its machines")
       }
+      if goal.findings.remedies.first?.commands.first?.words.last == Remedy.unknownNode {
+        return untried("nothing shows which node is meant")
+      }
       guard goal.findings.filter(\.isProblem).allSatisfy({ copied.contains($0.key) }),
         let result = tester?.search(for: goal)
       else {
         return untried(copy == nil ? "the swarm could not be copied" : "a copy of the swarm does not show this")
       }
+      if case .costlyCure = result { return Treatment(result, for: goal, inCopyOf: "the swarm", isExhausted: false) }
       guard case .cure(let trial) = result else {
         var treatment = untried("")
         treatment.outlook = "In a copy of the swarm, no known command was enough."

@@ -269,5 +269,6 @@ extension NetworkCommandResult {
 }
 
 extension World {
-  var existingMachines: [HostID] { machines.filter(machineExists) }
+  /// The lab's machines, with the laptop if it is in a swarm.
+  var existingMachines: [HostID] { hosts.filter { machineExists($0) && ($0 != laptop || self[$0].nodeID != nil) } }
 }

@@ -1,3 +1,4 @@
+import ServiceReading
 import Causes
 import Diagnosis
 import Raft
@@ -31,7 +32,13 @@ struct RemedyGoal {
   }
 
   /// Creates the goal that one root cause is gone from the swarm, while others may remain.
-  init(curing finding: Finding, beside others: [Finding]) {
+  ///
+  /// Two findings with a common effect are cured together, or each would leave that effect to the other.
+  init(curing finding: Finding, beside all: [Finding]) {
+    let service = finding.cause.subject.service
+    let others = all.filter {
+      service.isEmpty || $0.cause.subject.service != service || !$0.effects.keys.overlaps(finding.effects.keys)
+    }
     findings = [finding]
     subject = .swarm
     services = finding.services.filter { name in !others.contains { $0.services.contains(name) } }
@@ -99,9 +106,12 @@ struct RemedyGoal {
     let mode = service.spec.value.mode
     let tasks = store.tasks(of: service.id).filter { $0.value.jobIteration == service.jobStatus?.iteration }
     let wanted = tasks.filter { $0.value.desiredState <= .complete }
-    let endsForGood = mode.isJob || service.spec.value.task.restart?.condition ?? .any != .any
     var successful = mode.isJob ? [] : wanted.filter { $0.value.status.state == .running }
-    if endsForGood, successful.isEmpty { successful = tasks.filter { $0.value.status.state == .complete } }
+    if successful.isEmpty, tasks.contains(where: { $0.value.status.state == .complete }),
+      ServiceLifetime(of: service.spec.value).isMeantToEnd
+    {
+      successful = tasks.filter { $0.value.status.state == .complete }
+    }
     let desired = service.spec.value.replicas.map(Int.init(clamping:)) ?? max(1, Set(wanted.map(\.value.nodeID)).count)
     return successful.count >= desired ? successful.map(\.value.id) : nil
   }

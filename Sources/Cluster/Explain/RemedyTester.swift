@@ -1,3 +1,4 @@
+import Harm
 import Causes
 import Diagnosis
 import EngineTypes
@@ -18,6 +19,8 @@ struct RemedyTester {
     /// The copy at the end.
     let end: Simulation
     let diagnosis: Diagnosis
+    /// What the whole swarm has lost by the end.
+    let harm: HarmRecord
     /// For each goal, how long it took to be in order; nil if it did not get there and stay there.
     let recoveries: [Duration?]
 
@@ -28,6 +31,8 @@ struct RemedyTester {
 
   enum SearchResult {
     case cure(Trial)
+    /// The goal is achieved, but something else has got worse.
+    case costlyCure(Trial, price: [Loss])
     /// The causes are gone, and another one shows.
     case partialCure(Trial, next: Finding)
     case nothing
@@ -68,18 +73,35 @@ struct RemedyTester {
       if tried.contains(where: { $0.count == remedies.count && $0.allSatisfy(remedies.contains) }) { continue }
       tried.append(remedies)
       guard let trial = run(remedies, for: [goal]) else { continue }
-      if trial.achieves(goal) { return .cure(trial) }
+      if trial.achieves(goal) {
+        let price = price(of: trial, for: goal)
+        if price.isEmpty { return .cure(trial) }
+        if case .costlyCure = result {} else { result = .costlyCure(trial, price: price) }
+        continue
+      }
       let remaining = goal.remainingFindings(in: trial.diagnosis)
       guard keysBefore.contains(where: { !remaining.keys.contains($0) }) else { continue }
       if case .nothing = result, let next = remaining.first(where: \.isProblem), remedies[0].cost != .lastResort,
         !remaining.keys.overlaps(goal.findings.keys)
       {
-        result = .partialCure(trial, next: next)
+        let price = price(of: trial, for: goal).filter { !goal.concerns($0.service) || $0.kind.isOfData }
+        result = price.isEmpty ? .partialCure(trial, next: next) : .costlyCure(trial, price: price)
       }
       let further = candidates(for: remaining, in: trial.end.world).filter { !remedies.contains($0) }
       queue += further.map { (remedies + [$0], remaining.keys) }
     }
     return result
+  }
+
+  /// Returns what a trial has lost that would not be lost without it.
+  private mutating func price(of trial: Trial, for goal: RemedyGoal) -> [Loss] {
+    let present = LabHarmRecorder(start.world, swarm: swarm).record(at: start.world)
+    let worse = trial.harm.worse(than: present)
+    guard !worse.isEmpty, let untreated = run([], for: [goal])?.harm else { return worse }
+    // Without a quorum, nothing is known of the services, and none that was down can be told from a new loss.
+    if untreated.contains(.quorumLost, of: "") { return worse.filter(\.kind.isOfData) }
+    let failing = untreated.losses.filter { [.serviceDown, .tasksFail].contains($0.kind) }.map(\.service)
+    return HarmRecord(worse).worse(than: untreated).filter { $0.kind.isOfData || !failing.contains($0.service) }
   }
 
   /// Returns the remedies that have commands, the cheapest first.
@@ -95,22 +117,27 @@ struct RemedyTester {
   /// Applies remedies to a copy, and watches it. Returns nil if a command fails, or if the trial is cut short.
   mutating func run(_ remedies: [Remedy], for goals: [RemedyGoal]) -> Trial? {
     var copy = start
+    var recorder = LabHarmRecorder(copy.world, swarm: swarm)
     var performed: [Remedy] = []
     for remedy in remedies {
       guard let done = copy.perform(remedy, in: swarm, mayWait: !performed.isEmpty) else { return nil }
       performed.append(done)
     }
     let began = copy.now
-    guard let recoveries = watch(&copy, for: goals) else { return nil }
+    guard let recoveries = watch(&copy, for: goals, recorder: &recorder) else { return nil }
     let steadySince = began + (recoveries.compactMap { $0 }.max() ?? .zero)
     let diagnosis = LabExaminer(copy, swarm: swarm, seesMachines: isLab).diagnose(since: steadySince) { service in
       goals.contains { $0.concerns(service) }
     }
-    return Trial(remedies: performed, end: copy, diagnosis: diagnosis, recoveries: recoveries)
+    return Trial(
+      remedies: performed, end: copy, diagnosis: diagnosis, harm: recorder.record(at: copy.world),
+      recoveries: recoveries)
   }
 
   /// Lets time pass until each goal has been steady for long enough, or has missed its time.
-  private mutating func watch(_ copy: inout Simulation, for goals: [RemedyGoal]) -> [Duration?]? {
+  private mutating func watch(_ copy: inout Simulation, for goals: [RemedyGoal], recorder: inout LabHarmRecorder)
+    -> [Duration?]?
+  {
     let began = copy.now
     var states = goals.map { $0.steadyState(in: copy.world) }
     var changes = goals.map { _ in began }
@@ -122,6 +149,7 @@ struct RemedyTester {
       let eventsBefore = copy.world.handledEvents
       copy.advance(by: copy.now - began < .minutes(4) ? .seconds(1) : .seconds(5))
       eventsLeft -= Int(copy.world.handledEvents - eventsBefore)
+      recorder.observe(copy.world)
       open.removeAll { index in
         let state = goals[index].steadyState(in: copy.world)
         if state != states[index] {

@@ -40,6 +40,9 @@ struct Treatment {
       let gain =
         wait > .zero && isAboutTasks ? "\(goal.phrase) \(wait.seconds) s later" : "the cause is gone afterwards"
       outlook = "This helps. In a copy of \(place), \(gain):"
+    case .costlyCure(let trial, let price):
+      suggestions = trial.remedies + suggestions
+      outlook = "The known remedy has a price. In a copy of \(place), \(price.map(\.text).joined(separator: "; "))."
     case .partialCure(let trial, let next):
       suggestions = trial.remedies + suggestions
       outlook = "In a copy of \(place), that removes the cause, and another one shows. \(next.cause.evidence)"

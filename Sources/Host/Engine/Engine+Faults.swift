@@ -61,6 +61,14 @@ extension Engine {
     }
   }
 
+  /// Calls `visit` for each task whose process exists, even if it is paused, hung or stopping.
+  public func forEachTaskWithProcess(_ visit: (TaskIdentity, _ isServing: Bool) -> Void) {
+    for number in memory.running.keys where memory.running[existing: number].phase == .running {
+      guard let task = disk.containers[existing: number].task else { continue }
+      visit(task.value, memory.running.read(number) { $0.process?.isStarting } == false)
+    }
+  }
+
   public mutating func injectFault(
     _ fault: ContainerFault, into id: ContainerID, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {

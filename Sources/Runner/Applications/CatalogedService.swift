@@ -1,3 +1,4 @@
+import ServiceReading
 import EngineTypes
 import ImageCatalog
 import SimBase
@@ -30,10 +31,6 @@ package struct CatalogedService: Sendable {
   ]
   /// Words that mark a bind mount as holding data, rather than code or configuration.
   private static let dataWords: [String] = ["data", "upload", "storage", "media", "files", "db"]
-  /// Words that suggest that a host path is on a network file system.
-  private static let sharedWords: [String] = [
-    "nfs", "gluster", "ceph", "efs", "cifs", "smb", "nas", "juicefs", "shared",
-  ]
 
   package init(_ service: StackService, reading input: ExperimentInputReader) {
     func findProfile(of image: String) -> ImageProfile? {
@@ -57,7 +54,9 @@ package struct CatalogedService: Sendable {
     } else {
       known = own ?? ImageApplication()
       catalogSource = own?.source
-      isKnownToRunTwice = own?.source.kind == .catalogued && !(known.isSingleWriter ?? (known.state != .stateless))
+      // A record that is silent about an application's state does not prove that it has none.
+      let mayHaveState = known.state != .stateless || [.app, .tool].contains(known.role) && !known.needsNothing
+      isKnownToRunTwice = own?.source.kind == .catalogued && !(known.isSingleWriter ?? mayHaveState)
     }
   }
 
@@ -139,8 +138,8 @@ package struct CatalogedService: Sendable {
     let folderSource = statedDataFolder.map { FactSource(.stated, $0.setting) } ?? known.pathsSource
     description.paths = mounts.isEmpty ? Array(dataFolders.prefix(1)) : mounts.map(\.target)
     description.evidence[.paths] = mounts.isEmpty ? folderSource : FactSource(.stated, "its mounts")
-    for storage in ServiceDescription.StateStorageScope.allCases {
-      guard let mount = mounts.first(where: { Self.storage(of: $0) == storage }) else { continue }
+    for storage in StorageScope.allCases {
+      guard let mount = mounts.first(where: { $0.scope == storage }) else { continue }
       description.storage = storage
       description.evidence[.storage] = FactSource(
         storage == .shared && mount.kind == .bind ? .guessed : .stated, Self.mountDescription(mount))
@@ -209,17 +208,6 @@ package struct CatalogedService: Sendable {
   /// Returns whether a mount is a file that programs only read. Some keep their state in JSON, as Traefik does.
   static func isConfiguration(_ mount: Mount) -> Bool {
     mount.kind == .bind && mount.target.firstMatch(of: /\w\.(conf|cnf|cfg|ini|ya?ml|toml|xml|sh|php|sql)$/) != nil
-  }
-
-  package static func storage(of mount: Mount) -> ServiceDescription.StateStorageScope {
-    if mount.kind == .tmpfs || mount.source.isEmpty { return .task }
-    let options = mount.volumeOptions?.driver?.options ?? Labels()
-    let hasPlugin = mount.kind == .cluster || !["", "local"].contains(mount.volumeOptions?.driver?.name ?? "")
-    let isRemote = !["", "none", "tmpfs", "ext4", "xfs", "btrfs"].contains(options["type"] ?? "")
-    let path = mount.kind == .bind ? mount.source : options["device"] ?? ""
-    let words = path.lowercased().split { !$0.isLetter }.map(String.init)
-    let looksShared = words.contains { word in sharedWords.contains { word == $0 || word == $0 + "fs" } }
-    return hasPlugin || isRemote || looksShared ? .shared : .node
   }
 
   private static func mountDescription(_ mount: Mount) -> String {

@@ -1,3 +1,4 @@
+import ServiceReading
 import SimBase
 import SimServers
 import SwarmModel

@@ -1,3 +1,4 @@
+import ServiceReading
 import Builder
 import DockerCLI
 import EngineTypes

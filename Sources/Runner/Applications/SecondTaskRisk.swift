@@ -1,3 +1,4 @@
+import ServiceReading
 import ImageCatalog
 import SimBase
 import SwarmModel
@@ -28,7 +29,7 @@ package enum SecondTaskRisk: Sendable {
   }
 
   private static func isWrittenLocally(_ mount: Mount, description: ServiceDescription) -> Bool {
-    guard !mount.readOnly, CatalogedService.storage(of: mount) == .node else { return false }
+    guard !mount.readOnly, mount.scope == .node else { return false }
     if CatalogedService.isConfiguration(mount) { return false }
     if mount.source.hasSuffix(".sock") || systemFolders.contains(where: mount.source.isWithin) { return false }
     let holdsState = description.paths.isEmpty || description.paths.contains { $0.isWithin(folder: mount.target) }

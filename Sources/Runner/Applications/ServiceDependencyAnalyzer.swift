@@ -1,3 +1,4 @@
+import ServiceReading
 import Capture
 import EngineTypes
 import ImageCatalog
@@ -6,9 +7,7 @@ import SwarmModel
 
 /// Infers which services each service calls, and which of those it needs for every request.
 ///
-/// An environment variable whose value merely equals a service's name, such as `MYSQL_DATABASE=wordpress`, is ignored.
-/// In public stacks, nearly all such matches are false. A service name in a command's arguments counts as a call, but
-/// rarely as a required one.
+/// A service name in a command's arguments counts as a call, but rarely as a required one.
 struct ServiceDependencyAnalyzer {
   private typealias Dependency = ServiceDescription.Dependency
 
@@ -18,11 +17,6 @@ struct ServiceDependencyAnalyzer {
   private var membersByNetwork: [String: [Int]] = [:]
   private(set) var descriptions: SortedMap<String, ServiceDescription>
 
-  /// Words in an environment variable's name that show that it holds the address of the service itself or of its
-  /// clients. Such a variable does not name a dependency.
-  fileprivate static let ownAddressWords: Set<Substring> = [
-    "virtual", "allowed", "trusted", "cors", "origin", "letsencrypt",
-  ]
   /// Words in a variable's name that show that no request waits for the host that it names.
   private static let optionalWords: Set<Substring> = ["cache", "otel", "otlp", "jaeger", "zipkin", "sentry", "statsd"]
   /// If no service names a database, the apps on its private network are assumed to require it. This assumption is made
@@ -149,7 +143,7 @@ struct ServiceDependencyAnalyzer {
       addCall(
         from: caller, to: callee, mayBeNeeded: true, evidence: "its image calls \(host) by default", kind: .catalogued)
     }
-    for host in caller.service.arguments.flatMap({ Self.hostNames(in: $0, acceptsBareNames: false) }) {
+    for host in caller.service.arguments.flatMap({ NamedAddress.all(in: $0) }).map(\.host) {
       guard let callee = resolveHostName(host, from: caller) else { continue }
       addCall(from: caller, to: callee, mayBeNeeded: isOpenProxy, evidence: "its command names \(host)")
     }
@@ -190,29 +184,6 @@ struct ServiceDependencyAnalyzer {
     for app in servicesSharingNetwork(with: proxy) where role(of: app) == .app && !called.contains(app.service.name) {
       if app.service.ports.contains(where: { $0.publishedPort != 0 }) { continue }
       addCall(from: proxy, to: app, mayBeNeeded: true, evidence: "an app beside a proxy whose routes are unknown")
-    }
-  }
-
-  /// Returns the host names in a URL, a connection string or a `HOST:PORT`. With `acceptsBareNames`, each element of a
-  /// plain list counts too.
-  static func hostNames(in text: String, acceptsBareNames: Bool) -> [Substring] {
-    let withoutLogin = text.replacing(/:\/\/[^\s\/]*@/, with: "://")
-    let inURLs = withoutLogin.matches(of: /:\/\/([^\s\/?;]+)/).flatMap { $0.1.split(separator: ",") }
-    let inSettings = withoutLogin.matches(of: /(?i)(?:host ?= ?|server ?= ?|source ?= ?|@tcp\()([\w.-]+)/).map(\.1)
-    let withPorts = withoutLogin.matches(of: /([\w.-]+):\d{2,5}(?:$|[^\w@])/).map(\.1)
-    let bare = acceptsBareNames ? text.split { ", ;[]\"'".contains($0) }.filter { !$0.contains(":") } : []
-    return inURLs.map { $0.prefix { $0 != ":" } } + inSettings + withPorts + bare
-  }
-}
-
-extension StackService {
-  /// The hosts, in lower case, that the service's variables name as others' addresses.
-  package var namedHosts: [(variable: String, host: String)] {
-    variables.flatMap { key, value -> [(variable: String, host: String)] in
-      let words = Set(key.lowercased().split { !$0.isLetter })
-      if !words.isDisjoint(with: ServiceDependencyAnalyzer.ownAddressWords) { return [] }
-      return ServiceDependencyAnalyzer.hostNames(in: value, acceptsBareNames: SettingName(key).suggestsHost)
-        .map { (key, $0.lowercased()) }
     }
   }
 }

@@ -1,3 +1,4 @@
+import ServiceReading
 import ImageCatalog
 import SimBase
 
@@ -10,16 +11,6 @@ package struct ServiceDescription: Sendable {
     case role, needs, calls, state, paths, storage, writers, members, quorum, startup, critical
 
     package static func < (a: YAMLKey, b: YAMLKey) -> Bool { a.rawValue < b.rawValue }
-  }
-
-  /// Where a service's state is stored. The cases are ordered from the least durable to the most.
-  package enum StateStorageScope: String, CaseIterable, Sendable {
-    /// The state is in the container or in an anonymous volume. Every new task starts empty.
-    case task
-    /// The state is in a local volume or a bind mount. A task on another node starts empty.
-    case node
-    /// The state is on a file server or in a plugin volume, which every node can reach.
-    case shared
   }
 
   /// How many tasks of a service may run at once.
@@ -56,7 +47,7 @@ package struct ServiceDescription: Sendable {
   package var state: ImageApplication.Statefulness = .stateless
   /// The folders in the container that hold the state.
   package var paths: [String] = []
-  package var storage: StateStorageScope = .task
+  package var storage: StorageScope = .task
   package var writers: Writers = .unknown
   /// The services whose tasks form one clustered store, including this one. Empty if it is not clustered.
   package var members: [String] = []

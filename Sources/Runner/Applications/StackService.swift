@@ -1,3 +1,4 @@
+import ServiceReading
 import Capture
 import DockerCLI
 import EngineTypes
@@ -90,14 +91,8 @@ package struct StackService: Sendable {
   package var mountsDockerSocket: Bool { mounts.contains { $0.source.hasSuffix("/docker.sock") } }
   /// The entrypoint followed by the command, without the markers of hidden values.
   package var arguments: [String] { (container.command + container.args).map { HiddenValue($0)?.kept ?? $0 } }
-  package var variables: [(key: String, value: String)] {
-    container.env.map { variable in
-      let name = variable.prefix { $0 != "=" }
-      let kept = (HiddenValue(variable)?.kept ?? variable).dropFirst(name.count + 1)
-      // A variable whose whole value is hidden is still set.
-      return (String(name), String(kept.isEmpty ? variable.dropFirst(name.count + 1) : kept))
-    }
-  }
+  package var variables: [(key: String, value: String)] { container.variables }
+  package var namedHosts: [(variable: String, host: String)] { container.calledAddresses.map { ($0, $1.host) } }
   /// The labels of the service, as opposed to those of its containers.
   package var labels: [(key: String, value: String)] { spec.annotations.labels.map { ($0.key, $0.value) } }
   var containerLabels: [(key: String, value: String)] { container.labels.map { ($0.key, $0.value) } }
@@ -126,9 +121,4 @@ package struct StackService: Sendable {
 
   /// The command's arguments, and the variables as `NAME=value`.
   package var settings: [String] { arguments + variables.map { "\($0.key)=\($0.value)" } }
-}
-
-extension String {
-  /// Returns whether this absolute path is the folder or lies below it.
-  package func isWithin(folder: String) -> Bool { self == folder || hasPrefix(folder == "/" ? folder : folder + "/") }
 }

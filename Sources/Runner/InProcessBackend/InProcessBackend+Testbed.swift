@@ -59,6 +59,8 @@ extension InProcessBackend: ExperimentBackend {
     return simulation.world[host].store
   }
 
+  package func readWorld(_ body: (World) -> Void) { body(simulation.world) }
+
   package func mayHaveLostRequestsSinceLastCall() -> Bool { exchange(&mayHaveNewOutput, with: false) }
 
   package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {

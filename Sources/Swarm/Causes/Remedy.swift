@@ -19,6 +19,9 @@ package struct Remedy: Equatable, Archivable {
   /// What the remedy gives up or risks, besides replacing tasks; nil if nothing.
   package var drawback: String?
 
+  /// Stands in a command for a node that only the user can choose.
+  package static let unknownNode: String = "NODE"
+
   package init() {}
 
   package static func run(_ commands: [RemedyCommand], cost: Cost = .changesSettings) -> Remedy {

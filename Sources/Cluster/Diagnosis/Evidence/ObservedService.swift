@@ -1,3 +1,4 @@
+import ServiceReading
 import EngineAPI
 import EngineTypes
 import ImageCatalog
@@ -39,6 +40,8 @@ package struct ObservedService {
   var volumes: [Volume] = []
   /// What the catalogue knows of its image.
   let profile: ImageProfile?
+  let lifetime: ServiceLifetime
+  let calledAddresses: [(variable: String, address: NamedAddress)]
 
   struct Volume {
     let name: String
@@ -61,6 +64,8 @@ package struct ObservedService {
     container = spec.task.container ?? ContainerSpec()
     let settings = container.args + container.env
     profile = (try? ImageReference(container.image)).flatMap { ImageCatalog.profile(for: $0, settings: settings) }
+    lifetime = ServiceLifetime(of: spec)
+    calledAddresses = container.calledAddresses
     update = Self.decodeUpdate(json["UpdateStatus"])
     updatedAt = json["UpdatedAt"].timestamp ?? .distantPast
     hasPreviousSpec = !json["PreviousSpec"].isNull || isCaptured && update != nil

@@ -1,3 +1,4 @@
+import ServiceReading
 import Causes
 import ImageCatalog
 import SimBase
@@ -94,7 +95,7 @@ extension ObservedService {
 }
 
 extension ObservedTask {
-  fileprivate var hasRun: Bool {
+  var hasRun: Bool {
     containerID != nil && state >= .running && failure?.kind.isAfterStart != false && !endedWhileStarting
   }
 }
@@ -105,5 +106,5 @@ extension DriverSpec {
 
 extension String {
   /// Returns whether this path is a folder, or is below it.
-  fileprivate func isInside(_ folder: String) -> Bool { (cleanPath(self) + "/").hasPrefix(cleanPath(folder) + "/") }
+  fileprivate func isInside(_ folder: String) -> Bool { cleanPath(self).isWithin(folder: cleanPath(folder)) }
 }

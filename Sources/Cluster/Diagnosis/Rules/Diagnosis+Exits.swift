@@ -1,3 +1,4 @@
+import ServiceReading
 import Causes
 import EngineTypes
 import SimBase
@@ -20,6 +21,14 @@ extension Diagnosis {
       group.sample.log.isEmpty && evidence.source != .capture ? [] : [service.quoteLog(lines, of: group.sample)]
     guard let code = group.failure.exitCode, code != 0 else {
       var message = "\(group.phrase) ended with exit code 0"
+      let run = longestRun(of: group.tasks, in: service)
+      if service.lifetime == .unknown, !service.limitsRestarts, run > Self.shortestWork {
+        message +=
+          " after up to \(run.inWords). That is fine for a worker that ends at a limit, and Swarm starts it again."
+        var finding = group.finding(.programEnds, message, quotes: quotes)
+        finding.ownSeverity = .doubt
+        return finding
+      }
       message +=
         service.limitsRestarts
         ? "." : ", and Swarm starts it again and again. A service's program must stay in the foreground."
@@ -38,7 +47,7 @@ extension Diagnosis {
       return group.finding(
         .unhealthy, "\(message) \(deadlock)", quotes: quotes, remedies: [advice, service.uncheckedRemedy])
     }
-    guard let hint = LogHint(group.sample.log.map(\.text), of: service) else {
+    guard let hint = LogHint(Self.lastError(in: group.sample.log), of: service) else {
       if !lines.isEmpty { message += " Its last log lines should say why." }
       return group.finding(.nonZeroExit, message, quotes: quotes)
     }
@@ -52,11 +61,28 @@ extension Diagnosis {
     139: "for a segmentation fault (SIGSEGV)", 143: "for SIGTERM, which Swarm did not send",
   ]
 
+  /// A program that ends sooner has probably gone into the background, or had nothing to run.
+  private static let shortestWork: Duration = .seconds(15)
+
+  private static let errorWords: [String] = [
+    "error", "fatal", "panic", "exception", "emerg", "fail", "denied", "cannot", "can't", "must ", "not ",
+  ]
+
+  /// Returns the last error with the lines after it, or else the last line. A program has survived its earlier errors.
+  private static func lastError(in log: [ObservedLine]) -> [String] {
+    let lines = log.map(\.text)
+    let start = lines.lastIndex { line in
+      // An indented line continues a message or a stack trace.
+      let text = line.lowercased()
+      let words = text.split { !$0.isLetter }
+      return text.first?.isWhitespace == false && text.includes(anyOf: errorWords)
+        && !words.contains { ["info", "notice", "warn", "warning"].contains($0) }
+    }
+    return Array(lines.suffix(start.map { lines.count - $0 } ?? 1))
+  }
+
   /// Returns the last lines, and before them the last ones that look like errors.
   static func tellingLines(of log: [ObservedLine]) -> [String] {
-    let errorWords = [
-      "error", "fatal", "panic", "exception", "emerg", "fail", "denied", "cannot", "can't", "must ", "not ",
-    ]
     let errors = log.indices.filter { log[$0].text.lowercased().includes(anyOf: errorWords) }
     let chosen = Set(errors.prefix(2) + errors.suffix(1) + log.indices.suffix(errors.isEmpty ? 3 : 1))
     return chosen.sorted().map { log[$0].text }

@@ -1,3 +1,4 @@
+import ServiceReading
 import Causes
 import SimBase
 import SwarmModel
@@ -32,7 +33,9 @@ extension Diagnosis {
     for group in groups(of: presentFailures(of: service), in: service).prefix(5) {
       if group.failure.kind == .addressesExhausted { continue }
       var finding = describe(group)
-      finding.cause.remedies += rollbacks(of: service)
+      if finding.ownSeverity > .doubt, !hasRunWellSinceUpdate(service) {
+        finding.cause.remedies += rollbacks(of: service)
+      }
       if service.successfulCount >= service.desiredCount {
         finding.isOfEarlierTasks = true
         finding.cause.evidence += " It runs just now; the last one ended \(ago(group.tasks[0].changedAt))."
@@ -100,11 +103,7 @@ extension Diagnosis {
       let ended = slot.drop { $0.failure == nil && $0.isWanted }
       let failures = Array(ended.prefix { $0.failure != nil && $0.isCurrent && $0.changedAt >= evidence.historyStart })
       guard let last = failures.first else { return [] }
-      if last.failure?.kind == .programEnded,
-        service.isJob || service.hasGivenUp(on: slot) && isOneOff(last, of: service)
-      {
-        return []
-      }
+      if hasFinished(last, of: service) { return [] }
       guard let running = slot.first(where: { $0.isRunning && $0.isCurrent }) else {
         // The scheduler's reason is the newer one.
         if slot.contains(where: isUnplaced) { return [] }
@@ -118,9 +117,10 @@ extension Diagnosis {
     }
   }
 
-  /// Returns whether a task that ended with code 0 and was not restarted looks like work that is done once.
-  func isOneOff(_ task: ObservedTask, of service: ObservedService) -> Bool {
-    service.spec.task.restart?.condition != .any && service.ports.isEmpty && task.changedAt - task.createdAt < .hours(1)
+  /// Returns whether a task has ended because its work was done. A plain service that ran for hours was probably stopped.
+  func hasFinished(_ task: ObservedTask, of service: ObservedService) -> Bool {
+    guard task.state == .complete, service.lifetime.isMeantToEnd else { return false }
+    return service.isJob || service.lifetime == .periodic || task.changedAt - task.createdAt < .hours(1)
   }
 
   /// The time from the start of a task to its end. All but a slot's first task wait for the restart delay.
@@ -133,6 +133,12 @@ extension Diagnosis {
     let slots = group.service.slots.filter { slot in group.tasks.contains { $0.name == slot[0].name } }
     return group.failure.kind.isAfterStart && group.tasks.count == slots.count && !group.service.hasUnfinishedUpdate
       && slots.allSatisfy { slot in slot.contains { $0.isWanted && !$0.state.isTerminal } }
+  }
+
+  /// Returns whether the last update had ended long before any failure that is known, so that it is not to blame.
+  private func hasRunWellSinceUpdate(_ service: ObservedService) -> Bool {
+    guard let end = service.update?.completedAt else { return false }
+    return service.tasks.allSatisfy { $0.failure == nil || !$0.isCurrent || $0.changedAt - end > .hours(1) }
   }
 
   func rollbacks(of service: ObservedService) -> [Remedy] {

@@ -82,8 +82,13 @@ extension Diagnosis {
     func meets(_ node: ObservedNode, _ text: String) -> Bool {
       (try? PlacementConstraint(text))?.isSatisfiedByNode(node.model) ?? true
     }
-    func rank(_ node: ObservedNode) -> (Int, Int, Int) {
-      (texts.count { !meets(node, $0) }, node.takesTasks ? 0 : 1, node.isManager ? 1 : 0)
+    // A node that has left and joined again has lost its labels, and has kept its name and its volumes.
+    let lastHost = evidence.node(named: service.tasks.first(where: \.hasRun)?.node)?.hostname
+    func rank(_ node: ObservedNode) -> (Int, Int, Int, Int) {
+      (
+        texts.count { !meets(node, $0) }, node.takesTasks ? 0 : 1, node.hostname == lastHost ? 0 : 1,
+        node.isManager ? 1 : 0
+      )
     }
     let impossible = texts.filter { text in !nodes.contains { meets($0, text) } }
     var message =
@@ -109,7 +114,11 @@ extension Diagnosis {
       }
       if labels.count == unmet.count {
         let flags = labels.flatMap { ["--label-add", "\($0.key)=\($0.value)"] }
-        let remedy = Remedy.run([.docker(["node", "update"] + flags + [nearest.reference])])
+        // In a lab the trial shows all that the choice costs. A copy of a real swarm knows no node's disks or devices.
+        let isNodeKnown = evidence.source == .lab || nearest.hostname == lastHost || nodes.count == 1
+        let remedy = Remedy.run([
+          .docker(["node", "update"] + flags + [isNodeKnown ? nearest.reference : Remedy.unknownNode])
+        ])
         remedies.append(remedy.advising("Label a node.", after: "Choose a node that has what the label stands for."))
       }
       let removal = unmet.reduce(ServiceChange()) { $0 + .removeConstraint($1) }
@@ -118,6 +127,13 @@ extension Diagnosis {
           "Tasks may then run where their data or devices are not."))
     }
     let subject = Cause.Subject.service(service.name, on: nodes.map(\.name))
+    // A stack often has an agent for each platform, of which only some find nodes.
+    let isForOtherPlatform =
+      service.spec.mode.isGlobal && service.tasks.isEmpty && !impossible.isEmpty
+      && impossible.allSatisfy {
+        $0.hasPrefix("node.platform.") && ConstraintMistake($0, among: nodes.map(\.model))?.correction == nil
+      }
+    if isForOtherPlatform { return Finding(.unsatisfiedConstraints, of: subject, .doubt, message) }
     return Finding(
       .unsatisfiedConstraints, of: subject, service.shortageSeverity, message, quotes: [quote], remedies: remedies)
   }

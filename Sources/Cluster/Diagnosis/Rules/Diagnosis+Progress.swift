@@ -1,3 +1,4 @@
+import ServiceReading
 import Causes
 import SimBase
 import SwarmModel
@@ -15,9 +16,20 @@ extension Diagnosis {
 
   // MARK: Waiting tasks
 
+  private func isBetweenRuns(_ service: ObservedService) -> Bool {
+    let idle = service.slots.filter { $0[0].isWanted && !$0[0].isRunning }
+    return service.lifetime == .periodic && !idle.isEmpty
+      && idle.allSatisfy { $0.count > 1 && $0[0].desiredState == .ready && hasFinished($0[1], of: service) }
+  }
+
   mutating func examineWaitingTasks(of service: ObservedService) {
     let subject = Cause.Subject.service(service.name)
     let delay = service.spec.task.restartDelay
+    if isBetweenRuns(service) {
+      let message =
+        "\(service.name) runs periodically: it has ended with code 0, and starts again after its restart delay of \(delay)."
+      return add(Finding(.restartDelay, of: subject, .note, message))
+    }
     if delay > .minutes(1), service.tasks.contains(where: { $0.desiredState == .ready && !$0.state.isTerminal }) {
       let remedy = service.remedy(.restartDelay(.seconds(5)), "Shorten the delay.")
       let message = "A task of \(service.name) waits for the restart delay of \(delay)."
@@ -81,6 +93,13 @@ extension Diagnosis {
     switch update.state {
     case .rollbackCompleted: examineRollback(update, of: service, failed: failed.filter { !$0.isCurrent })
     case .paused, .rollbackPaused:
+      // Swarm takes the end of any new task for a failure, also of one that has done its work.
+      let ended = service.tasks.filter { $0.isCurrent && $0.failure != nil }
+      if !ended.isEmpty, ended.allSatisfy({ hasFinished($0, of: service) }),
+        service.slots.allSatisfy({ $0[0].isCurrent })
+      {
+        return
+      }
       var finding = Finding(
         .updateFailed, of: subject, .degraded, "\(title) is paused, and goes on only with another update; \(progress).",
         quotes: [quote], remedies: rollbacks(of: service))
@@ -142,7 +161,7 @@ extension Diagnosis {
       if findings.contains(where: { $0.cause.kind == .scaledToZero && $0.cause.subject == subject }) { return }
       return add(Finding(.scaledToZero, of: subject, .note, "\(service.name) is scaled to 0 replicas."))
     }
-    guard service.successfulCount < service.desiredCount else { return }
+    guard service.successfulCount < service.desiredCount, !isBetweenRuns(service) else { return }
     if service.isJob, !hasCause(service), service.tasks.contains(where: \.isRunning) {
       return add(Finding(.taskStarting, of: subject, .inProgress, "The job \(service.name) is still running."))
     }
@@ -158,7 +177,7 @@ extension Diagnosis {
           .tasksFail, of: subject, severity, "\(service.name) lacks tasks, and none says why.",
           quotes: [service.quoteTasks()]))
     }
-    if abandoned.allSatisfy({ $0[0].state == .complete && isOneOff($0[0], of: service) }) {
+    if abandoned.allSatisfy({ hasFinished($0[0], of: service) }) {
       let message =
         "\(service.name) has finished: its program ended with code 0, and its restart policy starts no other."
       return add(Finding(.programEnds, of: subject, .note, message))
@@ -196,6 +215,39 @@ extension Diagnosis {
     let message =
       "\(task.name) was replaced \(ago(next.createdAt)): \(reason). Ask about the old task, \(task.id.prefix(12)), for more."
     add(Finding(.taskReplaced, of: .service(service.name), .note, message))
+  }
+
+  /// Finds a node that is in service, although Swarm has lately shut its tasks down again and again.
+  ///
+  /// Source: moby/moby#38203.
+  mutating func examineFlapping() {
+    var shutdowns = SortedMap<String, [(service: String, time: Timestamp)]>()
+    for service in evidence.services {
+      for task in service.tasks
+      where task.desiredState == .shutdown && task.failure == nil && task.isCurrent && task.hasRun {
+        guard let node = task.node, let next = successor(of: task, in: service), next.isCurrent,
+          !isDuringUpdate(next, of: service),
+          next.createdAt >= evidence.historyStart, evidence.now - next.createdAt < .hours(6)
+        else { continue }
+        shutdowns[node, default: []].append((service.name, next.createdAt))
+      }
+    }
+    for (name, own) in shutdowns where evidence.node(named: name)?.takesTasks == true {
+      let times = own.map(\.time).sorted()
+      let count = 1 + zip(times, times.dropFirst()).count { $1 - $0 > .seconds(30) }
+      guard count >= 3, let last = times.last else { continue }
+      var finding = Finding(
+        .taskReplaced, of: .nodes([name]), .degraded,
+        "Swarm has shut down the tasks on \(name) \(count) times, last \(ago(last)). Unless it was drained each time, it keeps missing its heartbeats.",
+        quotes: [.docker("node", "ps", "--filter", "desired-state=shutdown", name)],
+        remedies: [
+          .advice(
+            "Check its network and load. `docker swarm update --dispatcher-heartbeat 20s` bears longer gaps, and notices a dead node later."
+          )
+        ])
+      finding.isOver = true
+      add(finding.affecting(services: own.map(\.service)))
+    }
   }
 
   /// Says why a task has ended or, for a live one, why the one before it has.
@@ -247,7 +299,7 @@ extension Diagnosis {
       return "\(name) missed its heartbeats, so the leader took it for down and moved its tasks"
     }
     if !task.isCurrent { return "an update of the service replaced it" }
-    return "\(name) missed its heartbeats for a short time, was drained, or no longer met a constraint"
+    return "Swarm shut it down on \(name), and keeps no reason"
   }
 }
 

@@ -1,3 +1,4 @@
+import ServiceReading
 import Causes
 import SimBase
 import SwarmModel
@@ -20,9 +21,6 @@ struct ServiceReference {
 extension Diagnosis {
   /// How long an error in the log of a running task counts.
   private static let logWindow: Duration = .minutes(5)
-  private static let hostWords: [String] = [
-    "HOST", "SERVER", "ADDR", "URL", "URI", "ENDPOINT", "DSN", "BROKER", "UPSTREAM", "BACKEND",
-  ]
 
   mutating func examineReferences(of service: ObservedService) {
     let references = references(of: service)
@@ -80,14 +78,8 @@ extension Diagnosis {
 
   func references(of service: ObservedService) -> [ServiceReference] {
     var found = loggedReferences(of: service)
-    for variable in service.container.env {
-      let name = variable.prefix(before: "=")
-      let value = String(variable.dropFirst(name.count + 1))
-      // Only a host counts, and not a user or a path that has a service's name.
-      let authority = (value.suffix(after: "://") ?? value).prefix(before: "/")
-      let lastWord = name.uppercased().split(separator: "_").last.map(String.init) ?? ""
-      guard value.includes("://") || lastWord.includes(anyOf: Self.hostWords) else { continue }
-      for var reference in references(in: authority.suffix(after: "@") ?? authority, from: service) {
+    for (name, address) in service.calledAddresses {
+      for var reference in references(in: address.host + (address.port.map { ":\($0)" } ?? ""), from: service) {
         reference.variable = name
         found.append(reference)
       }
@@ -282,6 +274,6 @@ extension ObservedService {
     if IPv4Address(host) != nil {
       return virtualIPs.contains(host) || tasks.contains { $0.isRunning && $0.addresses.contains(host) }
     }
-    return plain == name || spec.joinedNetworks.contains { $0.aliases.contains(plain) }
+    return ([name] + aliases).contains { $0.lowercased() == plain.lowercased() }
   }
 }

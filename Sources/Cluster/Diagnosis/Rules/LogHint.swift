@@ -106,7 +106,8 @@ struct LogHint {
       "not defined", "keyerror",
     ]
     guard let first = lines.firstIndex(where: { $0.lowercased().includes(anyOf: phrases) }) else { return nil }
-    let words = lines[first...].prefix(3).flatMap { $0.split { !$0.isLetter && !$0.isNumber && $0 != "_" } }
+    // A word in square brackets is an error's code.
+    let words = lines[first...].prefix(3).flatMap { $0.split { !$0.isLetter && !$0.isNumber && !"_[".contains($0) } }
     guard let name = words.first(where: { $0.contains("_") && $0.first?.isLetter == true && $0 == $0.uppercased() }),
       !service.container.env.contains(where: { $0.hasPrefix(name + "=") && !$0.hasSuffix("=") })
     else { return nil }

@@ -47,12 +47,13 @@ extension ImageCatalog {
       .all(.serves(.springBoot, on: 5678), .serves(.springBoot, on: 8766))),
     Record(
       "dockersamples/examplevotingapp_vote */examplevotingapp_vote", dockerfile: votingApp, .ports(80), .hosts("redis"),
+      .manyWriters,
       .layers(on: .debian, ["voting app vote": 54_300_000]), .program("gunicorn"), .serves(.vote, on: 80),
       .command("gunicorn", "app:app", "-b", "0.0.0.0:80", "--workers", "4"),
       .starts(logging: "[INFO] Listening at: http://0.0.0.0:80 (1)")),
     Record(
       "dockersamples/examplevotingapp_result */examplevotingapp_result", dockerfile: votingApp, .ports(80),
-      .hosts("db"),
+      .hosts("db"), .manyWriters,
       .layers(on: .debian, ["voting app result": 171_000_000]), .entrypoint("/usr/bin/tini", "--"),
       .command("node", "server.js"), .program("node"), .starts(printing: "App running on port 80"),
       .serves(.result, on: 80)),

@@ -1,3 +1,4 @@
+import ServiceReading
 import DockerCLI
 import SimBase
 

@@ -1,3 +1,4 @@
+import ServiceReading
 import SimBase
 
 /// Where a spec may hold a credential. Captures and plans both ask this rule. A capture then keeps what its allow lists

@@ -1,3 +1,4 @@
+import ServiceReading
 import SimBase
 
 /// Decides what a capture keeps of the options of log, volume and network drivers, and of kernel parameters.

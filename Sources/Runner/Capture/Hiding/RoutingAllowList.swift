@@ -1,3 +1,4 @@
+import ServiceReading
 import SimBase
 
 /// The labels, flags and variables from which reverse proxies take their routes.

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Causes
 import EngineTypes
 import OSSupport
 
@@ -25,12 +26,21 @@ package struct ExplainCommand: ClusterControlSubcommand {
   @Option(help: ArgumentHelp("Read a file that `swarmlab capture` wrote.", valueName: "file"))
   package var from: String?
   @Flag(help: "Exit with 1 if something is wrong.") var check: Bool = false
+  @Option(
+    help: ArgumentHelp(
+      "Let --check pass with this finding of a service or node. Can be repeated.", valueName: "kind:name"))
+  var accept: [String] = []
   @Flag(help: "Print JSON.") var json: Bool = false
 
   package init() {}
 
   package func validate() throws {
     if context != nil, from != nil { throw ValidationError("give either --context or --from.") }
+    if !accept.isEmpty, !check { throw ValidationError("--accept changes only the result of --check; add that.") }
+    for text in accept where Cause.Kind(rawValue: String(text.prefix { $0 != ":" })) == nil || !text.contains(":") {
+      throw ValidationError(
+        "--accept \(text): write a finding's kind and its service or node, as --json gives them: node-down:worker3.")
+    }
     if [subject, context, from].contains("") { throw ValidationError("a name is empty; is a shell variable unset?") }
   }
 
@@ -50,7 +60,21 @@ package struct ExplainCommand: ClusterControlSubcommand {
   package func exitStatus(of reply: ControlReply) -> Int32 {
     guard check, case .explanation(let explanation) = reply else { return 0 }
     // The server of a lab that an earlier release started knows only `healthy`.
-    return explanation["problems"].int.map { $0 > 0 } ?? (explanation["healthy"] == false) ? 1 : 0
+    return explanation["problems"].int.map { $0 > acceptedCount(in: explanation) } ?? (explanation["healthy"] == false)
+      ? 1 : 0
+  }
+
+  /// Counts the accepted problems. One that has come to affect a service which the user has not named is not accepted.
+  private func acceptedCount(in explanation: JSON) -> Int {
+    let names = accept.map { String($0.drop { $0 != ":" }.dropFirst()) }
+    return (explanation["findings"].array ?? []).count { finding in
+      let service = finding["service"].string ?? ""
+      let affected = finding["affects"]["services"].strings
+      let subjects = [[service], finding["nodes"].strings, affected].first { !$0.allSatisfy(\.isEmpty) } ?? ["swarm"]
+      return !["note", "in-progress", "doubt"].contains(finding["severity"].string)
+        && affected.allSatisfy(names.contains)
+        && subjects.allSatisfy { accept.contains("\(finding["kind"].string ?? ""):\($0)") }
+    }
   }
 
   private func text(of reply: ControlReply, isInLabShell: Bool) -> String {

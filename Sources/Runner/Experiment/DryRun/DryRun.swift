@@ -178,7 +178,7 @@ package struct DryRun {
 
   private func makeReport(of runs: [ScenarioResult], plan: ExperimentPlan) -> ExperimentReport {
     var summary = DryRunSummary(
-      command: line.text, source: source.name, isLab: source.copyLab != nil, runs: runs.compactMap(\.changes),
+      command: line.text, source: source.name, isLab: source.copyLab != nil, results: runs,
       images: images)
     if line.kind == .docker("stack deploy") {
       let names = Set((docker?.serviceSpecs ?? []).compactMap { $0["Name"].string })

@@ -38,6 +38,8 @@ package protocol ExperimentBackend: ClusterBackend {
   func mayHaveLostRequestsSinceLastCall() -> Bool
   /// Returns a leader's store. Returns nil if the node is not a working leader, and on real engines.
   func store(ofLeader host: HostID) -> Store?
+  /// Calls `body` with the simulated world. It does nothing on real engines.
+  func readWorld(_ body: (World) -> Void)
 }
 
 package protocol RunningProbe: AnyObject {
@@ -88,6 +90,8 @@ final class ExperimentBlockingWaiter: InterruptibleWaiter {
 
 extension ExperimentBackend {
   package var runsRealPrograms: Bool { false }
+
+  package func readWorld(_ body: (World) -> Void) {}
 
   package func makeEngineClient(at host: HostID) -> BlockingEngineClient {
     let machine = CommandLocation.node(firstNodeNames[host.index])

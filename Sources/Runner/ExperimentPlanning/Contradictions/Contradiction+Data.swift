@@ -1,3 +1,4 @@
+import ServiceReading
 import Applications
 import Causes
 import ImageCatalog
@@ -39,7 +40,7 @@ extension ExperimentPlan {
     let service = facts.service
     if service.spec.mode == .global { return [] }
     let others = services.filter { $0 < service.name }.compactMap { application.facts[$0]?.service }
-    return service.namedVolumes.filter { CatalogedService.storage(of: $0) == .node }.compactMap { volume in
+    return service.namedVolumes.filter { $0.scope == .node }.compactMap { volume in
       let sharing = others.first { other in
         other.spec.mode != .global
           && other.namedVolumes.contains { $0.source == volume.source && !($0.readOnly && volume.readOnly) }

@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import EngineTypes
@@ -56,12 +57,17 @@ package enum RemedyTrial {
     }
     let before = runs.map { setup.original.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
     let after = trials.map { setup.changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
-    let knownKinds = Set(runs.flatMap(\.findings).filter { $0.service == finding.service }.map(\.kind))
-    let remaining = trials.flatMap(\.findings).first {
-      $0.service == finding.service && ($0.kind == finding.kind || $0.breach != nil && !knownKinds.contains($0.kind))
+    let remaining = trials.flatMap(\.findings).first(where: finding.hasSameCause)
+    // Other services move by chance when one changes, so only this one's losses can be compared.
+    let losses = trials.flatMap { $0.intolerableLosses(in: setup.changed, isDryRun: false) }
+    let price = HarmRecord(losses).worse(than: HarmRecord(runs.flatMap(\.harm.losses))).first {
+      $0.service == finding.service
     }
     if let remaining {
       self = .didNotHelp(reason: remaining.evidence)
+    } else if let price {
+      self = .didNotHelp(
+        reason: trials.flatMap(\.findings).first { $0.cause.explains(price) }?.evidence ?? price.text + ".")
     } else if Self.isImprovement(from: before, to: after, for: finding) {
       let addsReplica = finding.kind != .singleReplica && finding.remedy.change.replicaCount != nil
       self = .helped(before: before, after: after, withSecondReplica: addsReplica)

@@ -88,9 +88,9 @@ extension DryRunSummary {
   }
 
   /// A line of "Not known" for each object with ordinary changes that only a real program can judge.
-  var minorSettingLines: [String] {
+  func minorSettingLines(except keys: [String]) -> [String] {
     var labels = SortedMap<String, [String]>()
-    for doubt in doubts where doubt.question == nil {
+    for doubt in doubts where doubt.question == nil && !keys.contains(doubt.key) {
       if labels[doubt.objectName]?.contains(doubt.change.label) == true { continue }
       labels[doubt.objectName, default: []].append(doubt.change.label)
     }

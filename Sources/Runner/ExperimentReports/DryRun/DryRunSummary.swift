@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import ClusterControl
@@ -14,6 +15,7 @@ package struct DryRunSummary {
   /// Whether the runs used copies of a lab, so that nothing had to be assumed.
   package let isLab: Bool
   package let runs: [SwarmChanges]
+  private let results: [ScenarioResult]
   /// Whether the copies stand in for a real swarm, as those of a lab do if it was made from a capture.
   package var standsForRealSwarm: Bool = true
   /// The lines that say that docker points at another swarm than this one.
@@ -33,11 +35,12 @@ package struct DryRunSummary {
   /// What the copies could not take over from the capture.
   package var copyDifferences: [String] = []
 
-  package init(command: String, source: String, isLab: Bool, runs: [SwarmChanges], images: [ImageCheck]) {
+  package init(command: String, source: String, isLab: Bool, results: [ScenarioResult], images: [ImageCheck]) {
     self.command = command
     self.source = source
     self.isLab = isLab
-    self.runs = runs
+    self.results = results.filter { $0.changes != nil }
+    runs = results.compactMap(\.changes)
     self.images = images
   }
 
@@ -53,6 +56,13 @@ package struct DryRunSummary {
   package var changesNothing: Bool { runs.allSatisfy { $0.objects.isEmpty && $0.tasks.isEmpty && $0.problems.isEmpty } }
   private var problems: [String] { lines({ $0.problems.map(\.evidence) }, text: { $0 }).sorted() }
 
+  /// What the command makes worse, the worst first.
+  var harmLines: [String] {
+    Self.tally(results.map { $0.descriptions(of: $0.newLosses) }).map {
+      $0.value + Self.chanceNote($0.runs, of: runs.count)
+    }
+  }
+
   /// The seconds until the swarm has settled; nil if it does not in some run.
   private var duration: Percentiles? {
     let durations = runs.compactMap(\.duration?.inSeconds)
@@ -66,9 +76,13 @@ package struct DryRunSummary {
 
   /// Returns the distinct values of all runs, each with the number of runs that have it.
   private func tally<Value: Hashable>(_ values: (SwarmChanges) -> [Value]) -> [(value: Value, runs: Int)] {
+    Self.tally(runs.map(values))
+  }
+
+  private static func tally<Value: Hashable>(_ valuesByRun: [[Value]]) -> [(value: Value, runs: Int)] {
     var counts: [Value: Int] = [:]
-    for value in runs.flatMap({ Set(values($0)) }) { counts[value, default: 0] += 1 }
-    return runs.flatMap(values).compactMap { value in counts.removeValue(forKey: value).map { (value, $0) } }
+    for value in valuesByRun.flatMap({ Set($0) }) { counts[value, default: 0] += 1 }
+    return valuesByRun.joined().compactMap { value in counts.removeValue(forKey: value).map { (value, $0) } }
   }
 
   private func lines<Value: Hashable>(_ values: (SwarmChanges) -> [Value], text: (Value) -> String) -> [String] {
@@ -77,7 +91,13 @@ package struct DryRunSummary {
 
   /// The answer in a few lines, the worst news first.
   var overview: [String] {
-    sourceNotes + warnings + (runs.isEmpty ? [] : unknownLines + outcomeLines + premiseLines + lastingFailureLines)
+    if runs.isEmpty { return sourceNotes + warnings }
+    // Harm that hangs on an unknown fact is no more certain than that fact. A doubt about a setting can only add harm.
+    let isCertain =
+      (commandError != nil || !harmLines.isEmpty)
+      && unknowns.filter(\.isDeciding).allSatisfy { $0.key.hasPrefix("setting:") }
+    let answer = isCertain ? outcomeLines + unknownLines : unknownLines + outcomeLines
+    return sourceNotes + warnings + answer + premiseLines + lastingFailureLines
   }
 
   private var lastingFailureLines: [String] {
@@ -92,7 +112,7 @@ package struct DryRunSummary {
   /// The lines of "Not known".
   var minorUnknownLines: [String] {
     unknowns.filter { !$0.isDeciding }.map { "whether \($0.subject); if not, \($0.ifNot)" } + caveats
-      + minorSettingLines
+      + minorSettingLines(except: premiseLines.isEmpty ? [] : premises.map(\.key))
   }
 
   private var outcomeLines: [String] {
@@ -102,11 +122,11 @@ package struct DryRunSummary {
       lines.append("The command fails\(changesNothing ? "" : " part of the way")\(chance): \(commandError)")
     }
     if changesNothing { return lines + ["Nothing changes in the swarm's specs or tasks."] }
+    lines += harmLines.map { $0 + "." }
     let removed = objects.filter { $0.kind == "service" && $0.action == .removed }.map(\.name)
     if !removed.isEmpty {
       lines.append("It removes \(formatCount(removed.count, noun: "service")): \(removed.englishList).")
     }
-    lines += problems.map { $0 + "." }
     let totals = TaskChange.Kind.allCases.compactMap { kind -> String? in
       let counts = runs.map { run in run.tasks.count { $0.kind == kind } }
       return counts.max() == 0 ? nil : "\(TaskChangeGroup.countText(counts)) \(kind.verb(isPlural: counts.max() != 1))"
@@ -144,6 +164,12 @@ package struct DryRunSummary {
         "certain": .bool(count == runs.count),
       ]
     }
+    let worse = Self.tally(results.map(\.newLosses)).map { loss, count -> JSON in
+      [
+        "kind": .string(loss.kind.rawValue), "service": .string(loss.service), "text": .string(loss.text),
+        "runs": .int(Int64(count)),
+      ]
+    }
     var causes: [JSON] = []
     for cause in runs.flatMap(\.problems).map(\.json) where !causes.contains(cause) { causes.append(cause) }
     return [
@@ -151,8 +177,8 @@ package struct DryRunSummary {
       "changesNothing": runs.isEmpty ? .null : .bool(changesNothing), "problems": .stringArray(problems),
       "specs": specListing.json, "manualChanges": .array(manualChanges.map(\.json)),
       "newImages": .array(images.map(\.json)), "tasks": .array(taskGroups.map(\.json)), "dataLeftBehind": .array(data),
-      "durationSeconds": duration?.json ?? .null, "caveats": .stringArray(caveats + minorSettingLines),
-      "causes": .array(causes),
+      "durationSeconds": duration?.json ?? .null, "caveats": .stringArray(caveats + minorSettingLines(except: [])),
+      "causes": .array(causes), "worse": .array(worse),
       "unknowns": .array(unknowns.map(\.json)), "premises": .array(premises.map(\.json)),
       "vouchedFor": .stringArray(assumedFacts),
       "sourceNotes": .stringArray(sourceNotes), "ignored": .stringArray(allIgnoredSettings),

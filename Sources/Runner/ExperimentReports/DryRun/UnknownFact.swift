@@ -59,12 +59,12 @@ package struct UnknownFact {
 
 extension ExperimentReport {
   /// Adds unknown facts to the report of a dry run. With a threshold, it cannot pass while one of them decides the fate
-  /// of a service on which users depend.
+  /// of a service.
   package mutating func add(_ unknowns: [UnknownFact]) {
     dryRun?.unknowns += unknowns
     let application = plans[0].application
     let blocking = (dryRun?.unknowns ?? []).filter { fact in
-      let matters = fact.services.contains { application[$0].isCritical && !application.ignored.contains($0) }
+      let matters = fact.services.contains { !application.ignored.contains($0) }
       return fact.isDeciding && fact.mayBreakThreshold && (matters || fact.services.isEmpty)
     }
     if blocking.isEmpty || !hasThreshold { return }

@@ -161,7 +161,8 @@ extension ExperimentReport {
     }
     let lists = extraLists.map { [$0.title + ":"] + $0.lines.flatMap { wrapLines($0, firstIndent: "- ") } }
     if let dryRun {
-      let reasons = dryRun.commandError == nil ? conclusion.reasons : []
+      let told = Set(sections[0].runs.flatMap { $0.descriptions(of: $0.newLosses) })
+      let reasons = dryRun.commandError == nil ? conclusion.reasons.filter { !told.contains(where: $0.hasPrefix) } : []
       let isTimed = !dryRun.isLab && dryRun.runs.contains { !$0.tasks.isEmpty }
       var footer = titledParagraph("The copy differs", items: dryRun.copyDifferences, maxItems: 3)
       footer += titledParagraph("Not measured", items: unmeasured) + (isTimed ? wrapLines(imageAdvice) : [])

@@ -352,16 +352,12 @@ extension ExperimentReport.ScenarioSection {
       }
       return found.first { !$0.isEmpty } ?? []
     }
-    if plan.spec.hasThresholds {
-      var seen: Set<String> = []
-      for run in runs {
-        let critical = run.findings.filter { plan.application[$0.service].isCritical }
-        breaches += critical.compactMap(\.breach).filter { seen.insert($0).inserted }.map { ($0, run.seed) }
-      }
-    }
     for run in runs {
-      let new = (run.changes?.breaches(of: plan) ?? []).filter { text in !breaches.contains { $0.text == text } }
-      breaches += new.map { ($0, run.seed) }
+      let losses = plan.spec.hasThresholds ? run.intolerableLosses(in: plan, isDryRun: scenario.isDryRun) : []
+      let failure = run.changes?.commandError.map { ["the command fails: " + $0] } ?? []
+      for text in failure + run.descriptions(of: losses) where !breaches.contains(where: { $0.text == text }) {
+        breaches.append((text, run.seed))
+      }
     }
     self.init(
       plan: plan, scenario: scenario, title: plan.title(of: scenario), runs: runs, ports: ports, services: services,

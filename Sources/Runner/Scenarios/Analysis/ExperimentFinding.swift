@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import ExperimentPlanning
@@ -8,8 +9,7 @@ package struct ExperimentFinding: Sendable, Archivable {
   package var cause: Cause = Cause()
   package var trigger: FindingTrigger = FindingTrigger()
   package var harm: UserFacingImpact = UserFacingImpact()
-  /// The reason why this finding fails the experiment whatever its thresholds are, such as an update that never ends.
-  /// Nil for other findings.
+  /// The loss that this finding explains, if no threshold allows that, such as an update that never ends.
   package var breach: String?
 
   package init() {}
@@ -38,6 +38,22 @@ package struct ExperimentFinding: Sendable, Archivable {
     a.field(&trigger)
     a.field(&harm)
     a.field(&breach)
+  }
+}
+
+extension Cause {
+  package func explains(_ loss: Loss) -> Bool {
+    let explaining: Kind =
+      switch loss.kind {
+      case .dataLost: .emptyVolume
+      case .twoWriters, .dataSplit: .severalWriters
+      case .quorumLost: .lostQuorum
+      case .serviceDown, .replicasMissing: .noSuitableNode
+      case .tasksFail: .tasksFail
+      case .updatePaused, .updateRolledBack: .updateFailed
+      case .updateEndless: .updateStuck
+      }
+    return subject.service == loss.service && (kind == explaining || kind == .emptyVolume && loss.kind == .dataSplit)
   }
 }
 

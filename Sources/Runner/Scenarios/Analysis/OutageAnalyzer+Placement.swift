@@ -1,3 +1,5 @@
+import ServiceReading
+import Harm
 import Applications
 import Causes
 import ExperimentPlanning
@@ -29,12 +31,20 @@ extension OutageAnalyzer {
 
   /// Reports a service whose replicas were all on the failed nodes.
   func detectColocatedReplicas(_ service: Measurement) -> ExperimentFinding? {
-    guard !service.outages.isEmpty, !service.endsInOutage, !impact.events.contains(.maintenance) else { return nil }
-    let nodes = steady.view.runningNodeNames(of: service.name)
+    let drained = impact.drainedWithAllReplicas[service.name]
+    let wasHit =
+      impact.events.contains(.maintenance)
+      ? drained != nil && detectPinnedServiceOutage(service) == nil : !service.outages.isEmpty
+    guard wasHit, !service.endsInOutage else { return nil }
+    let nodes = drained.map { [$0] } ?? steady.view.runningNodeNames(of: service.name)
     let replicas = steady.replicas[service.name] ?? 0
-    guard replicas > 1, impact.lostNodes.isSuperset(of: nodes) else { return nil }
+    // No placement survives the loss of every node at once.
+    guard replicas > 1, impact.lostNodes.isSuperset(of: nodes),
+      drained != nil || impact.lostNodes.count < plan.cluster.nodes.count
+    else { return nil }
     let location = impact.zone.map { "in " + $0 } ?? "on " + nodes.joined(separator: ", ")
-    let evidence = "All replicas of \(service.name) were \(location), so it was down \(downtimeText(of: service))."
+    let effect = service.outages.isEmpty ? "they stopped together" : "it was down \(downtimeText(of: service))"
+    let evidence = "All replicas of \(service.name) were \(location), so \(effect)."
     if let key = impact.zone?.prefix(while: { $0 != "=" }) {
       return makeFinding(
         .replicasTogether, for: service, evidence: evidence,

@@ -1,3 +1,5 @@
+import ServiceReading
+import Harm
 import Applications
 import Causes
 import ExperimentPlanning
@@ -11,8 +13,10 @@ extension OutageAnalyzer {
   /// Reports a task that runs without the data that the service had before the fault.
   func detectLostData(_ service: Measurement) -> ExperimentFinding? {
     let description = plan.application[service.name]
-    guard let after,
-      let node = steady.nodesMissingServiceData(of: service.name, description: description, in: after).first,
+    let hasReturned = result.harm.contains(.dataSplit, of: service.name) && !runsSeveralTimes(service)
+    guard
+      let node = ledger.holding(of: service.name).emptyNodes.first
+        ?? (hasReturned ? ledger.firstEmptyNode(of: service.name) : nil),
       description.members.isEmpty || service.lostData && isFirstClusterMember(service)
     else { return nil }
     let holders = steady.view.runningNodeNames(of: service.name).joined(separator: ", ")
@@ -25,7 +29,7 @@ extension OutageAnalyzer {
         evidence: "\(service.name) came back on \(node) with an empty \(location); its data stayed on \(holders).",
         remedy:
           "Pin the service to the node that has its data, and accept an outage while that node is away. Or copy the "
-          + "data to shared storage.")
+          + "data to shared storage\(description.isSingleWriter ? " that only one node can attach at a time" : "").")
     } else {
       let folder = description.paths.first ?? "its data folder"
       found = makeFinding(
@@ -36,7 +40,6 @@ extension OutageAnalyzer {
     if !description.members.isEmpty {
       found.remedy.advice = "Back the data up, and pin each member, with a named volume, to a node of its own."
     }
-    if service.lostData { found.breach = "\(service.name) came back without its data" }
     if steady.replicas[service.name] == 1, description.members.isEmpty, let entry = facts?.service {
       found.remedy = Self.pinning(entry, description: description, advice: found.remedy.advice)
     }
@@ -54,32 +57,37 @@ extension OutageAnalyzer {
     return .update(service.name, change).advising(advice, after: step)
   }
 
-  /// Reports a service that must have only one writer, but runs several tasks at once. This happens with several
-  /// replicas, or during a `start-first` update.
+  private func taskCount(of service: Measurement) -> Int {
+    max(steady.replicas[service.name] ?? 0, after?.tasks(of: service.name).count(where: \.isRunning) ?? 0)
+  }
+
+  private func runsSeveralTimes(_ service: Measurement) -> Bool { taskCount(of: service) > 1 }
+
+  /// Says why a single writer has run more than once.
   func detectConcurrentWriters(_ service: Measurement) -> ExperimentFinding? {
-    let description = plan.application[service.name]
-    guard description.isSingleWriter, description.state == .data else { return nil }
-    let count = steady.replicas[service.name] ?? 0
-    var found: ExperimentFinding
-    if count > 1 {
+    let kinds = result.newLosses.filter { $0.service == service.name }.map(\.kind)
+    guard kinds.contains(.twoWriters) || kinds.contains(.dataSplit) && runsSeveralTimes(service) else { return nil }
+    if runsSeveralTimes(service) {
+      let count = taskCount(of: service)
       let effect =
-        description.storage == .shared
+        kinds.contains(.twoWriters)
         ? "servers that write to one folder" : "unrelated copies of its data behind one name"
-      found = makeFinding(
+      return makeFinding(
         .severalWriters, for: service, evidence: "\(service.name) runs \(count) times, which makes \(count) \(effect).",
         remedy: "Run one task, or set up the program's own replication and describe it with `members`.")
-    } else if impact.events.contains(.update), description.storage != .task,
-      spec(of: service).update?.order == .startFirst
-    {
-      found = makeFinding(
+    }
+    if impact.events.contains(.update), spec(of: service).update?.order == .startFirst {
+      return makeFinding(
         .severalWriters, for: service,
         evidence: "An update starts a second \(service.name) while the first still writes its data.",
         remedy: "Set `deploy.update_config.order: stop-first`.", change: .stopFirst)
-    } else {
-      return nil
     }
-    if description.role.isStore { found.breach = "\(service.name) is a single writer, and runs more than once" }
-    return found
+    // Source: moby/swarmkit#1743.
+    return makeFinding(
+      .severalWriters, for: service,
+      evidence:
+        "Swarm started a second \(service.name) on the same data, while the container that it had given up still ran.",
+      remedy: "Pin the service to one node, or use storage that only one node can attach at a time.")
   }
 
   func detectLostStoreQuorum(_ service: Measurement) -> ExperimentFinding? {
@@ -112,38 +120,5 @@ extension OutageAnalyzer {
 
   private func isFirstClusterMember(_ service: Measurement) -> Bool {
     plan.application[service.name].members.first(where: steady.replicas.contains) == service.name
-  }
-}
-
-extension SteadyState {
-  /// Returns the nodes on which a service's tasks now run without the data that the service had before the faults.
-  func nodesMissingServiceData(of service: String, description: ServiceDescription, in after: SwarmStateSnapshot)
-    -> [String]
-  {
-    guard description.state == .data else { return [] }
-    let earlier = view.tasks(of: service).filter(\.isRunning)
-    let empty = after.tasks(of: service).filter(\.isRunning).filter { task in
-      switch description.storage {
-      case .task: !earlier.contains { $0.id == task.id }
-      case .node: !earlier.contains { $0.node == task.node }
-      case .shared: false
-      }
-    }
-    return empty.map(\.node)
-  }
-
-  /// Returns whether a service restarted without its data. If a clustered data store kept its quorum, its new members
-  /// are assumed to have received a copy of the data.
-  func hasLostData(
-    _ service: ScenarioResult.AvailabilityMeasurement, in application: ApplicationDescription, after: SwarmStateSnapshot
-  ) -> Bool {
-    let description = application[service.name]
-    if description.members.isEmpty, description.state != .data { return false }
-    let members = description.members.isEmpty ? [service.name] : description.members
-    let empty = members.flatMap { nodesMissingServiceData(of: $0, description: application[$0], in: after) }.count
-    let running = members.flatMap(after.tasks(of:)).count(where: \.isRunning)
-    if empty == 0 { return false }
-    return description.members.isEmpty
-      ? empty == running : !service.outages.isEmpty && running - empty < description.quorum
   }
 }

@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import EngineTypes
@@ -185,7 +186,7 @@ extension OutageAnalyzer {
     let until = impact.events.contains(.hang) ? "its health check failed" : "the other nodes learned that it was gone"
     return makeFinding(
       .deadTaskTraffic, for: hit, evidence: "A task of \(hit.name) got its share of requests until \(until).",
-      remedy: "Swarm cannot avoid this. Clients or a proxy that retry do not notice it.")
+      remedy: "No setting is known that avoids this. Clients or a proxy that retry do not notice it.")
   }
 
   private var faultText: String {

@@ -1,3 +1,5 @@
+import ServiceReading
+import Harm
 import Applications
 import Causes
 import ExperimentPlanning
@@ -26,9 +28,6 @@ extension OutageAnalyzer {
         found.remedy.advice +=
           " If it is correct, update the proxy after its backends: it may need their names at its start."
       }
-      if state == .paused || state == .rollbackPaused {
-        found.breach = "the update of \(service.name) is paused, and never ends"
-      }
       return found
     }
     return state == .updating ? detectStuckUpdate(service, in: after) : detectUpdateThatStopsFirst(service)
@@ -40,13 +39,11 @@ extension OutageAnalyzer {
     if let lost = after.tasks(of: service.name).first(where: { $0.isBeforeRunning && !$0.isWanted }),
       !lost.node.isEmpty, !after.readyNodeNames.contains(lost.node)
     {
-      var found = ExperimentFinding(
+      return ExperimentFinding(
         .updateStuck, of: .service(service.name, on: [lost.node]),
         evidence: "The update of \(service.name) waits for a new task on \(lost.node), which is down.",
         remedy: .forceUpdate(service.name).advising(
           "Bring the node back, or start the update again with `docker service update --force SERVICE`."))
-      found.breach = "the update of \(service.name) never ends"
-      return found
     }
     let waiting = after.tasks(of: service.name).last { $0.isWanted && $0.state == "pending" }
     guard let error = waiting?.error, Cause.Kind.all(inTaskError: error).contains(.noSuitableNode) else { return nil }
@@ -57,7 +54,6 @@ extension OutageAnalyzer {
       let advice = "Set `deploy.update_config.order: stop-first`, so that the old task makes room for the new one."
       found.remedy = .update(service.name, .stopFirst).advising(advice)
     }
-    found.breach = "the update of \(service.name) never ends"
     return found
   }
 

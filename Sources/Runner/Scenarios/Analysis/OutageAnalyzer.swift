@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import ExperimentPlanning
@@ -19,6 +20,7 @@ struct OutageAnalyzer {
   let result: ScenarioResult
   let monitor: ScenarioMonitor
   let impact: ScenarioDisruptions
+  let ledger: DataLedger
   /// Returns the reasons why a service lacks replicas at the end, as `swarmlab explain` reports them.
   let explain: (_ service: String) -> [Cause]
 
@@ -30,6 +32,8 @@ struct OutageAnalyzer {
     let closed = zip(steady.probes, result.ports).filter { $0.isHostMode && $1.endsInOutage }.map(\.0.service)
     for service in result.services { findings += self.findings(for: service, servicesWithClosedHostPort: closed) }
     findings += findingsForUnexplainedOutages(given: findings) + observationsOnReturnedNodes
+    let losses = result.intolerableLosses(in: plan, isDryRun: scenario.isDryRun)
+    for index in findings.indices { findings[index].breach = losses.first(where: findings[index].cause.explains)?.text }
     return findings.map(addingTriggerAndHarm)
   }
 

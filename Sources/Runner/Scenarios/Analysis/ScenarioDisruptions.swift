@@ -4,6 +4,8 @@ import World
 
 /// What a scenario's steps did to the cluster.
 struct ScenarioDisruptions {
+  /// For each service whose tasks were all on a node that a rolling reboot drained, that node.
+  var drainedWithAllReplicas: [String: String] = [:]
   enum DisruptionKind: Int {
     case nodeLoss, partition, drain, maintenance, crash, hang, update, other
   }

@@ -1,3 +1,4 @@
+import ServiceReading
 import Applications
 import EngineTypes
 import ImageCatalog
@@ -25,7 +26,7 @@ package struct DataLeftBehind: Sendable, Hashable {
     guard let service = changes.first?.service else { return [] }
     let description = application[service]
     let mounts = application.facts[service]?.service.mounts ?? []
-    let shared = Set(mounts.filter { CatalogedService.storage(of: $0) == .shared }.map(\.source))
+    let shared = Set(mounts.filter { $0.scope == .shared }.map(\.source))
     func localData(in store: Store) -> [DataLeftBehind] {
       if !store.services.contains(comparison.id) { return [] }
       let placed = store.tasks(of: comparison.id).map(\.value).filter {

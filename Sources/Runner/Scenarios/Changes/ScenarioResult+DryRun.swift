@@ -14,10 +14,7 @@ extension ScenarioResult {
     services.removeAll { failing.contains($0.name) }
     findings.removeAll { failing.contains($0.service) }
     let affected = Set(changes.tasks.map(\.service) + [""])
-    findings.removeAll { finding in
-      let isSettingOnly = finding.kind == .severalWriters && changes.objects.allSatisfy { $0.name != finding.service }
-      return isSettingOnly || !affected.contains(finding.service) && finding.harm.outage == .zero
-    }
+    findings.removeAll { !affected.contains($0.service) && $0.harm.outage == .zero }
     let recoveries = (ports + services).flatMap { measure in
       (measure.endsInOutage ? [] : measure.outages) + (measure.endsShort ? [] : measure.shortages)
     }

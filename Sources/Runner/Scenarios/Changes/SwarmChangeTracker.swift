@@ -30,16 +30,6 @@ package struct SwarmChanges: Sendable {
   package var placements: [SpecPlacement] = []
   /// The time until the last change; nil if the swarm had not settled at the end of the run.
   package var duration: Duration?
-
-  /// Returns the reasons why the plan fails, other than outages. Problems count only if a threshold is set.
-  package func breaches(of plan: ExperimentPlan) -> [String] {
-    let failure = commandError.map { ["the command fails: " + $0] } ?? []
-    if plan.spec.thresholds.isEmpty { return failure }
-    let critical = problems.filter {
-      plan.application[$0.subject.service].isCritical && !plan.application.ignored.contains($0.subject.service)
-    }
-    return failure + critical.map(\.evidence)
-  }
 }
 
 /// Follows the leader's store during a dry run. Unlike `ScenarioMonitor`, it also sees new services and jobs.

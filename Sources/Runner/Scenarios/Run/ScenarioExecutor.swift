@@ -1,3 +1,5 @@
+import ServiceReading
+import Harm
 import Applications
 import ClusterControl
 import Engine
@@ -19,6 +21,7 @@ final class ScenarioExecutor {
   private let backend: any ExperimentBackend
   private let seed: UInt64
   private let monitor: ScenarioMonitor
+  private var recorder: HarmRecorder
   private lazy var prompts: LabShellSessionPool = LabShellSessionPool(on: backend)
   private var performedSteps: [ScenarioResult.PerformedStep] = []
   private var skippedSteps: [String] = []
@@ -67,6 +70,9 @@ final class ScenarioExecutor {
     absentNodes = absent
     let observer = hosts.first { !absent.contains($0) } ?? SteadyState.manager
     monitor = ScenarioMonitor(of: steady, application: plan.application, on: backend, observer: observer)
+    recorder = HarmRecorder(
+      of: plan.application, from: steady, isDryRun: scenario.isDryRun, on: backend, leader: monitor.replicaCounts.leader
+    )
     firstLeader = monitor.replicaCounts.leader
     victims = absent
     if scenario.isDryRun { tracker = firstLeader.flatMap(backend.store(ofLeader:)).map(SwarmChangeTracker.init) }
@@ -92,13 +98,15 @@ final class ScenarioExecutor {
     result.hadEffect = hadEffect || backend.haveFaultsHadEffect
     let after = try finalSnapshot()
     result.markAffectedServicesAndPorts(of: plan, faultAffectsAll: !impact.events.isDisjoint(with: [.update, .other]))
+    result.earlierHarm = recorder.before
+    result.harm = recorder.finish(at: after, services: result.services)
     for (index, service) in result.services.enumerated() {
-      result.services[index].lostData =
-        after.map { steady.hasLostData(service, in: plan.application, after: $0) } ?? false
+      result.services[index].lostData = result.harm.contains(.dataLost, of: service.name)
     }
     result.findings =
       OutageAnalyzer(
         plan: plan, scenario: scenario, steady: steady, after: after, result: result, monitor: monitor, impact: impact,
+        ledger: recorder.ledger,
         explain: backend.missingReplicaCauses
       ).findings
     if let tracker {
@@ -123,7 +131,10 @@ final class ScenarioExecutor {
       try backend.advanceTime(until: backend.now + .seconds(1))
       leader = backend.countReplicas(of: [], from: monitor.observer).leader
     }
-    guard let leader else { return nil }
+    return leader.flatMap(snapshot(at:))
+  }
+
+  private func snapshot(at leader: HostID) -> SwarmStateSnapshot? {
     if let store = backend.store(ofLeader: leader) { return SwarmStateSnapshot(of: store, nodeNames: steady.nodeNames) }
     return try? SwarmStateSnapshot(on: backend, at: leader, nodeNames: steady.nodeNames)
   }
@@ -149,6 +160,7 @@ final class ScenarioExecutor {
       monitor.startOrMoveProbes(avoiding: victims)
       try backend.advanceTime(until: backend.now + backend.samplingInterval)
       monitor.sampleAvailability()
+      recorder.sample(backend)
       if scenario.isDryRun { trackChanges(at: monitor.replicaCounts.leader) }
     }
   }
@@ -324,6 +336,10 @@ final class ScenarioExecutor {
   private func rebootEachNode() throws(ExperimentError) {
     impact.events.insert(.maintenance)
     for (index, name) in backend.firstNodeNames.enumerated().reversed() where !absentNodes.contains(HostID(index)) {
+      let present = monitor.replicaCounts.leader.flatMap(snapshot(at:))
+      for service in steady.replicas.keys where present?.runningNodeNames(of: service) == [name] {
+        impact.drainedWithAllReplicas[service] = name
+      }
       try drainNodes(matching: name)
       try waitUntilSettled(atLeast: Self.drainTime)
       try injectFaults([

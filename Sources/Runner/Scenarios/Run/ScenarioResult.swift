@@ -1,3 +1,4 @@
+import Harm
 import Causes
 import ExperimentPlanning
 import SimBase
@@ -79,6 +80,9 @@ package struct ScenarioResult: Sendable, Archivable {
   package var hadEffect: Bool = false
   package var ports: [AvailabilityMeasurement] = []
   package var services: [AvailabilityMeasurement] = []
+  package var harm: HarmRecord = HarmRecord()
+  /// What was lost already before a dry run's command.
+  var earlierHarm: HarmRecord = HarmRecord()
   package var findings: [ExperimentFinding] = []
   /// The commands that restored the scenario's `serviceToRecover`.
   package var recovery: [RemedyCommand] = []
@@ -110,6 +114,7 @@ package struct ScenarioResult: Sendable, Archivable {
     a.field(&gaps)
     a.field(&unmeasured)
     a.field(&skippedSteps)
+    a.field(&harm)
   }
 }
 

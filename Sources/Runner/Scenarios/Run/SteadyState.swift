@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import ClusterControl

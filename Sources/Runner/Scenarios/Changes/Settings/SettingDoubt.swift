@@ -48,7 +48,8 @@ struct SettingReview {
       guard case .byRule(let rule) = change.setting.judgement else { return nil }
       let judge = SettingJudge(
         change: change, name: objectName, old: old?.spec.value ?? ServiceSpec(), new: new?.spec.value ?? ServiceSpec(),
-        description: application[object.name], otherHostNames: Set(hostNames), sharedNetworks: sharedNetworks)
+        description: application[object.name], otherHostNames: Set(hostNames), sharedNetworks: sharedNetworks,
+        configText: text(ofConfig:))
       var doubt = SettingDoubt(service: isService ? object.name : nil, objectName: objectName, change: change)
       switch judge.outcome(of: rule) {
       case .known: return nil
@@ -70,6 +71,11 @@ struct SettingReview {
 
   private func service(named name: String, in store: Store) -> Service? {
     store.services.values.first { $0.value.name == name }?.value
+  }
+
+  private func text(ofConfig name: String) -> String {
+    let config = after.configs.values.first { $0.value.annotations.name == name }
+    return String(decoding: config?.value.data ?? [], as: UTF8.self)
   }
 
   private func networkNames(of services: [ServiceSpec]) -> Set<String> {

@@ -1,3 +1,5 @@
+import ImageCatalog
+import ServiceReading
 import Applications
 import SimBase
 import SwarmModel
@@ -45,6 +47,26 @@ extension SettingJudge {
     if key.hasPrefix("/"), isPathOfProgram { return deciding("starts with another file at \(key)", check: listCheck) }
     if !key.hasPrefix("/") || !isPathInUse || isPathOfFile { return .minor }
     return ask("the image of \(name) has no folder at \(key)", check: listCheck)
+  }
+
+  /// Another secret or config at the same path changes a call if it holds a store's login, or another port of a service.
+  func judgeFileContent() -> Outcome {
+    guard let oldName = change.old?.raw, let newName = change.new?.raw else { return .minor }
+    let variable = container.variables.first { [key, "/run/secrets/" + key].contains($0.value) }?.key
+    if let variable, description.role == .database,
+      SettingName(variable.replacing("_FILE", with: "")).suggestsCredential
+    {
+      return deciding("accepts the login in its new \(variable), although its data keeps the old password")
+    }
+    let known = NamedAddress.all(in: configText(oldName))
+    for call in NamedAddress.all(in: configText(newName))
+    where otherHostNames.contains(String(call.host.trimmingPrefix("tasks."))) {
+      guard let port = call.port, !known.contains(call), known.contains(where: { $0.host == call.host }) else {
+        continue
+      }
+      return ask("\(call.host) listens on port \(port), which \(name) now calls")
+    }
+    return .minor
   }
 
   func judgeFilePermission() -> Outcome {

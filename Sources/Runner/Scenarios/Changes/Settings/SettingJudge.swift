@@ -1,3 +1,4 @@
+import ServiceReading
 import Applications
 import Capture
 import EngineTypes
@@ -27,6 +28,8 @@ struct SettingJudge {
   let otherHostNames: Set<String>
   /// The networks, by name, to which another service is attached as well.
   let sharedNetworks: Set<String>
+  /// Returns the text of a config; empty if it is not known.
+  let configText: (_ name: String) -> String
 
   var container: ContainerSpec { new.task.container ?? ContainerSpec() }
   var key: String { change.setting.key }
@@ -52,6 +55,7 @@ struct SettingJudge {
     case .mount: isRemoved ? deciding("works without its mount at \(key)") : judgeNewMount()
     case .mountedData: deciding("finds what it needs in the other mount at \(key)", check: listCheck)
     case .file: isRemoved ? deciding("works without the file \(key)") : judgeNewFile()
+    case .fileContent: judgeFileContent()
     case .filePermission: judgeFilePermission()
     case .network: judgeNetwork()
     case .extraHost: judgeExtraHost()

@@ -12,7 +12,7 @@ enum SettingRule: Sendable, Hashable {
   /// Something that the program is given, and may need.
   case grant
   case image, command, variable, user, group, label, readOnly, healthTest, healthTiming
-  case mount, mountedData, file, filePermission
+  case mount, mountedData, file, fileContent, filePermission
   case network, alias, extraHost, nameServer, port, hostPort, networkDriver
   case droppedCapability, sysctl, ulimit, cpuLimit, memoryLimit, processLimit, heartbeat
 }

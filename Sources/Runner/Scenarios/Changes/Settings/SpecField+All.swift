@@ -92,7 +92,7 @@ extension SpecField {
 
   private static func file(ofKind kind: String) -> [SpecField] {
     [
-      SpecField(kind + "Name", "source", plain, .byRule(.input)),
+      SpecField(kind + "Name", "source", plain, .byRule(.fileContent)),
       SpecField("File.Name", "target", plain, .simulated),
       SpecField("File.UID", "uid", plain, .byRule(.filePermission), default: "0"),
       SpecField("File.GID", "gid", plain, .byRule(.filePermission), default: "0"),

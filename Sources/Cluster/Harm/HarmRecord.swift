@@ -1,0 +1,103 @@
+import ServiceReading
+import SimBase
+import SwarmManager
+import SwarmModel
+import Timeline
+
+/// What users have lost in one run, or lack at one moment. docs/internals/adr/0042-one-measure-of-harm.md has the design.
+package struct HarmRecord: Sendable, Archivable {
+  /// The worst first.
+  package private(set) var losses: [Loss] = []
+
+  package init() {}
+
+  package init(_ losses: [Loss]) {
+    self.losses = Loss.Kind.allCases.flatMap { kind in
+      losses.filter { $0.kind == kind }.sorted { $0.service < $1.service }
+    }
+  }
+
+  /// Records a run from `start` to `end`, which is nil without a quorum. `data` are the losses of its `DataLedger`.
+  package init(from start: SwarmStateSnapshot?, to end: SwarmStateSnapshot?, data: [Loss]) {
+    guard let end else {
+      self.init(data + [Loss(.quorumLost)])
+      return
+    }
+    let own = end.serviceNames.flatMap { [end.shortage(of: $0, since: start), end.failedUpdate(of: $0, since: start)] }
+    self.init(data + own.compactMap { $0 })
+  }
+
+  package func contains(_ kind: Loss.Kind, of service: String) -> Bool {
+    losses.contains { $0.kind == kind && $0.service == service }
+  }
+
+  /// Returns what this record has lost beyond another, the worst first. Every verdict on a change asks this.
+  package func worse(than other: HarmRecord) -> [Loss] {
+    losses.filter { loss in
+      !other.losses.contains { known in
+        // A service that was down can only gain tasks.
+        let wasDown = known.kind == .serviceDown && loss.kind == .replicasMissing
+        return known.service == loss.service && (wasDown || known.kind == loss.kind && known.count >= loss.count)
+      }
+    }
+  }
+
+  package mutating func archive(_ a: inout Archive) { a.field(&losses) }
+}
+
+extension SwarmStateSnapshot {
+  /// Returns how a service falls short of its spec. A task that is starting for the first time is not missing.
+  fileprivate func shortage(of service: String, since start: SwarmStateSnapshot?) -> Loss? {
+    guard let spec = specs[service]?.value else { return nil }
+    let own = tasks(of: service)
+    let endsOnPurpose = own.contains { $0.state == "complete" } && ServiceLifetime(of: spec).isMeantToEnd
+    let working = own.filter {
+      $0.isRunning || $0.isWanted && $0.isBeforeRunning || endsOnPurpose && $0.state == "complete"
+    }
+    let earlier = start?.tasks(of: service) ?? own
+    let failed = own.filter { task in
+      (task.hasFailed || task.state == "complete" && !endsOnPurpose) && !earlier.contains { $0.id == task.id }
+    }
+    let keepsFailing = failed.contains { task in
+      let slot = own.filter { $0.slot == task.slot }
+      let hasRecovered = working.contains { $0.slot == task.slot && !$0.isBeforeRunning }
+      // A task that crashes also runs at times, until Swarm has only its failures left to list.
+      let isCrashing = !endsOnPurpose && slot.suffix(4).count(where: failed.contains) >= 3
+      return !hasRecovered || isCrashing && !task.isRejected
+    }
+    if keepsFailing { return Loss(.tasksFail, of: service) }
+    let desired =
+      spec.mode.isJob
+      ? min(1, own.count) : spec.replicas.map(Int.init(clamping:)) ?? max(1, own.count(where: \.isWanted))
+    if working.count >= desired { return nil }
+    return working.isEmpty
+      ? Loss(.serviceDown, of: service) : Loss(.replicasMissing, of: service, count: desired - working.count)
+  }
+
+  /// Returns how a service's update has gone wrong since `start`.
+  fileprivate func failedUpdate(of service: String, since start: SwarmStateSnapshot?) -> Loss? {
+    guard let update = updates[service], let spec = specs[service]?.value else { return nil }
+    let earlier = start?.tasks(of: service) ?? []
+    let new = tasks(of: service).filter { task in !earlier.contains { $0.id == task.id } }
+    if update.message == RestoredServiceState.updateMessage || update == start?.updates[service] && new.isEmpty {
+      return nil
+    }
+    switch update.state {
+    case .paused, .rollbackPaused:
+      // Swarm takes the end of any new task for a failure, also of one that has done its work.
+      let hasOnlyFinished = !new.contains(where: \.hasFailed) && ServiceLifetime(of: spec).isMeantToEnd
+      return hasOnlyFinished || update == start?.updates[service] ? nil : Loss(.updatePaused, of: service)
+    case .updating, .rollbackStarted:
+      let isStuck = tasks(of: service).contains { task in
+        task.isWanted
+          ? task.state == "pending" && !task.error.isEmpty
+          : task.isBeforeRunning && !task.node.isEmpty && !readyNodeNames.contains(task.node)
+      }
+      return isStuck ? Loss(.updateEndless, of: service) : nil
+    case .rollbackCompleted:
+      // A rollback that the user has asked for is no loss, and has no failed task.
+      return new.contains { $0.hasFailed || $0.state == "complete" } ? Loss(.updateRolledBack, of: service) : nil
+    default: return nil
+    }
+  }
+}

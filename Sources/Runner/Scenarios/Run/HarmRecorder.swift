@@ -1,0 +1,76 @@
+import ImageCatalog
+import Applications
+import ExperimentPlanning
+import Harm
+import ServiceReading
+import SimBase
+import SimKernel
+import SwarmModel
+import SwarmStore
+
+/// Makes the `HarmRecord` of a scenario. A simulation shows its containers throughout; of real engines, only the manager's
+/// tasks at the start and at the end are known.
+struct HarmRecorder {
+  /// What was lost before a dry run's command. An experiment judges its stack as a whole, so there it is empty.
+  private(set) var before: HarmRecord = HarmRecord()
+  private let application: ApplicationDescription
+  private let start: SwarmStateSnapshot
+  private var watcher: ContainerWatcher?
+  private var ledgerOfTasks: DataLedger
+
+  init(
+    of application: ApplicationDescription, from steady: SteadyState, isDryRun: Bool, on backend: any ExperimentBackend,
+    leader: HostID?
+  ) {
+    self.application = application
+    start = steady.view
+    ledgerOfTasks = DataLedger(holders: [], dataUse: application.dataUse)
+    guard isDryRun || application.services.contains(where: { $0.value.state == .data }) else { return }
+    if let store = leader.flatMap(backend.store(ofLeader:)) {
+      watcher = ContainerWatcher(from: store, nodeNames: steady.nodeNames, dataUse: application.dataUse)
+      sample(backend)
+    } else {
+      ledgerOfTasks = DataLedger(holders: start.runningContainers, dataUse: application.dataUse)
+      ledgerOfTasks.observe(start.runningContainers)
+    }
+    if isDryRun { before = HarmRecord(from: start, to: start, data: ledger.losses) }
+  }
+
+  var ledger: DataLedger { watcher?.ledger ?? ledgerOfTasks }
+
+  mutating func sample(_ backend: any ExperimentBackend) {
+    if watcher != nil { backend.readWorld { watcher?.observe($0) } }
+  }
+
+  /// `end` is nil if the swarm has no leader.
+  mutating func finish(at end: SwarmStateSnapshot?, services: [ScenarioResult.AvailabilityMeasurement]) -> HarmRecord {
+    if watcher == nil, let end, application.services.contains(where: { $0.value.state == .data }) {
+      ledgerOfTasks.observe(end.runningContainers)
+    }
+    let ofSingleStores = ledger.losses.filter { application[$0.service].members.isEmpty }
+    let ofClusters = services.filter(hasClusterLostData).map { Loss(.dataLost, of: $0.name) }
+    return HarmRecord(from: start, to: end, data: ofSingleStores + ofClusters)
+  }
+
+  /// If a clustered store has kept its quorum, its new members are assumed to have received a copy of the data.
+  private func hasClusterLostData(_ service: ScenarioResult.AvailabilityMeasurement) -> Bool {
+    if service.outages.isEmpty { return false }
+    let description = application[service.name]
+    let members = description.members.map(ledger.holding(of:))
+    return members.contains { !$0.emptyNodes.isEmpty } && members.reduce(0) { $0 + $1.holderCount } < description.quorum
+  }
+}
+
+extension ApplicationDescription {
+  /// A service that a command creates has no description.
+  fileprivate func dataUse(of spec: ServiceSpec) -> DataUse? {
+    guard services.contains(spec.name) else { return DataUse(catalogued: spec) }
+    guard services[existing: spec.name].state == .data else { return nil }
+    let description = self[spec.name]
+    let scopes = description.paths.flatMap(facts[existing: spec.name].service.container.mounts(holding:)).map(\.scope)
+    let narrowest = StorageScope.allCases.first(where: scopes.contains) ?? .task
+    return DataUse(
+      folders: description.paths, isSingleWriter: description.isSingleWriter,
+      scope: description.storage == narrowest ? nil : description.storage)
+  }
+}

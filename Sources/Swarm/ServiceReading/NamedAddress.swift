@@ -1,0 +1,55 @@
+import EngineTypes
+import SimBase
+import SwarmModel
+
+/// A host that a text names, in a URL, a connection string or a `HOST:PORT`.
+package struct NamedAddress: Sendable, Equatable {
+  /// In lower case.
+  package let host: String
+  package let port: UInt32?
+
+  /// Returns the addresses in a text. With `acceptsBareNames`, each element of a plain list counts too.
+  package static func all(in text: String, acceptsBareNames: Bool = false) -> [NamedAddress] {
+    let bare = acceptsBareNames ? text.split { ", ;[]\"'".contains($0) }.filter { !$0.contains(":") } : []
+    var words: [Substring] = []
+    if text.contains(where: ":=(".contains) {
+      let withoutLogin = text.replacing(/:\/\/[^\s\/]*@/, with: "://")
+      words += withoutLogin.matches(of: /:\/\/([^\s\/?;]+)/).flatMap { $0.1.split(separator: ",") }
+      words += withoutLogin.matches(of: /(?i)(?:host ?= ?|server ?= ?|source ?= ?|@tcp\()([\w.:-]+)/).map(\.1)
+      words += withoutLogin.matches(of: /([\w.-]+:\d{2,5})(?:$|[^\w@])/).map(\.1)
+    }
+    var found: [NamedAddress] = []
+    for word in words + bare {
+      let host = word.prefix { $0 != ":" }
+      let address = NamedAddress(host: host.lowercased(), port: UInt32(word.dropFirst(host.count + 1)))
+      if !found.contains(address) { found.append(address) }
+    }
+    return found
+  }
+}
+
+extension ContainerSpec {
+  /// The variables, without the markers of a capture's hidden values.
+  package var variables: [(key: String, value: String)] {
+    env.map { variable in
+      let name = variable.prefix { $0 != "=" }
+      let kept = (HiddenValue(variable)?.kept ?? variable).dropFirst(name.count + 1)
+      // A variable whose whole value is hidden is still set.
+      return (String(name), String(kept.isEmpty ? variable.dropFirst(name.count + 1) : kept))
+    }
+  }
+
+  /// The addresses that the program is told to call.
+  ///
+  /// A value that merely equals a service's name, such as `MYSQL_DATABASE=wordpress`, is none. In public stacks, nearly
+  /// all such matches are false.
+  package var calledAddresses: [(variable: String, address: NamedAddress)] {
+    variables.flatMap { key, value -> [(variable: String, address: NamedAddress)] in
+      let name = SettingName(key)
+      if name.suggestsOwnAddress { return [] }
+      return NamedAddress.all(in: value, acceptsBareNames: name.suggestsHost && !name.suggestsCredential).map {
+        (key, $0)
+      }
+    }
+  }
+}
