@@ -1,3 +1,4 @@
+import ExperimentBackends
 import Harm
 import EngineTypes
 import SimBase

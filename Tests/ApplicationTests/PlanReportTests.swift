@@ -1,3 +1,4 @@
+import ExperimentBackends
 import ArgumentParser
 import Capture
 import DockerCLI

@@ -1,3 +1,4 @@
+import Harm
 import ArgumentParser
 import EngineTypes
 import SimBase

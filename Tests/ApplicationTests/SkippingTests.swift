@@ -1,3 +1,4 @@
+import ExperimentBackends
 import Foundation
 import InProcessBackend
 import SimBase

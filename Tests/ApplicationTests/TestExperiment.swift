@@ -1,3 +1,4 @@
+import ExperimentBackends
 import ArgumentParser
 import Causes
 import InProcessBackend

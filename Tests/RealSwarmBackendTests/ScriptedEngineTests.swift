@@ -1,3 +1,4 @@
+import Harm
 import ClusterControl
 import EngineTransport
 import EngineTypes

@@ -4,7 +4,7 @@ import Testing
 enum Modules {
   /// A layer builds on those before it. The first four are simulated.
   static let layers = [
-    "Core", "Host", "Swarm", "Cluster", "Platform", "Clients", "Server", "Runner", "App",
+    "Core", "Host", "Swarm", "Cluster", "Platform", "Clients", "Server", "Backends", "Teaching", "Operators", "App",
   ]
 
   static let layerOf = Dictionary(Repository.swift.map { ($0.module, $0.layer) }) { $1 }

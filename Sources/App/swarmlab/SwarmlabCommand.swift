@@ -1,3 +1,4 @@
+import ExperimentBackends
 import ArgumentParser
 import ClusterControl
 import Dockerd
@@ -62,6 +63,9 @@ struct SwarmlabCommand: ParsableCommand {
   /// Runs the command line. An error is printed as one line with a remedy, and a usage error exits with 64.
   static func main() {
     ContainerFirstProcess.restoreTerminationSignals()
+    PromptExperiment.install { arguments, host throws(LabError) in
+      try ParallelSeedRunner.runExperimentCommand(arguments, in: host)
+    }
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())
       if let program = BuiltInProgramAlias(calledAs: CommandLine.arguments.first) {

@@ -1,3 +1,4 @@
+import Harm
 import Causes
 import Diagnosis
 import EngineTypes

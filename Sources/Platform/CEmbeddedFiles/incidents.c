@@ -3,10 +3,10 @@
 
 static const EmbeddedFile incidents[] = {
 {"frame.yml", (Text){
-#embed "../../Runner/Incidents/Data/frame.yml"
+#embed "../../Teaching/Incidents/Data/frame.yml"
 , 0}},
 {"recipes.yml", (Text){
-#embed "../../Runner/Incidents/Data/recipes.yml"
+#embed "../../Teaching/Incidents/Data/recipes.yml"
 , 0}},
 {0}};
 

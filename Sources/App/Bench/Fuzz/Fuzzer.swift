@@ -1,3 +1,4 @@
+import ExperimentBackends
 import Applications
 import Capture
 import EngineTypes

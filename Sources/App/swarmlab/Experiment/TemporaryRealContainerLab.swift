@@ -1,3 +1,4 @@
+import ExperimentBackends
 import Engine
 import EngineTypes
 import Experiment

@@ -1,3 +1,4 @@
+import Harm
 import EngineTypes
 import SimBase
 

@@ -1,0 +1,71 @@
+import ClusterControl
+import DockerCLI
+import EngineTypes
+import InProcessBackend
+import LabClient
+import OSSupport
+import SimBase
+import World
+
+extension LabControlSocketClient {
+  /// Performs a control command on a running lab.
+  package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> ControlReply {
+    switch command {
+    case .fault(let arguments):
+      return .fault(FaultOutcome(reply: try post("/chaos", ["words": .stringArray(arguments)])))
+    case .listFaults:
+      let answer = try get("/chaos")
+      if let note = answer["note"].string { host.write(Array("\(note)\n".utf8), to: .error) }
+      return .faultTable((answer["rows"].array ?? []).map(\.strings))
+    case .clock(.status): return .clock(ClockStatus(try get("/clock")))
+    case .clock(.pause): return .clock(ClockStatus(try post("/clock/pause")))
+    case .clock(.resume): return .clock(ClockStatus(try post("/clock/resume")))
+    case .clock(.speed(let factor)): return .clock(ClockStatus(try post("/clock/speed", ["speed": .double(factor)])))
+    case .clock(.advance(let duration)): return .clock(ClockStatus(try advanceClock(by: duration)))
+    case .clock(.step(let events)): return .clock(ClockStatus(try post("/clock/step", ["events": .int(events)])))
+    case .clock(.rewind(let target)): return .rewound(RewindResult(try rewindClock(target)))
+    case .explain(let name): return .explanation(try post("/explain", ["name": .string(name)]))
+    case .wait(let duration):
+      _ = try post("/wait", ["for": .string("\(duration.nanoseconds)ns")])
+      return .done
+    case .experiment(let arguments): return .exitCode(try PromptExperiment.run(arguments, in: host))
+    case .storm(let arguments): return .exitCode(try ChaosStormOptions.runStormCommand(arguments, in: host))
+    case .tool(let arguments, let machine): return .exitCode(try runNetworkTool(arguments, at: machine, for: host))
+    }
+  }
+
+  func rewindClock(_ target: ControlCommand.RewindTarget) throws(LabError) -> JSON {
+    let body: JSON =
+      switch target {
+      case .by(let duration): ["by": .string("\(duration.nanoseconds)ns")]
+      case .to(let instant): ["to": .string("\(instant.nanoseconds)ns")]
+      case .undo: ["undo": true]
+      case .lastCommand: [:]
+      }
+    return try post("/clock/rewind", body)
+  }
+
+  func advanceClock(by duration: Duration) throws(LabError) -> JSON {
+    try post("/clock/advance", ["for": .string("\(duration.nanoseconds)ns")])
+  }
+
+  private func runNetworkTool(_ arguments: [String], at location: CommandLocation, for host: any CLIHost)
+    throws(LabError) -> Int
+  {
+    var code = Int64?.none
+    var isSaved = true
+    let node: JSON = location == .laptop ? .null : .string(location.name)
+    try postStreaming("/run", body: ["words": .stringArray(arguments), "node": node, "follow": true]) { piece in
+      if let text = piece["output"].string, !text.isEmpty { host.write(Array(text.utf8), to: .output) }
+      if let text = piece["errors"].string, !text.isEmpty { host.write(Array(text.utf8), to: .error) }
+      if let path = piece["save"].string {
+        isSaved = host.trySaveOutputFile(Base64.decode(piece["content"].string ?? "") ?? [], to: path)
+      }
+      code = piece["code"].int ?? code
+    }
+    guard let code else {
+      throw .refused("\(arguments.first ?? "the command") was interrupted: the lab has stopped answering.")
+    }
+    return isSaved ? Int(code) : 1
+  }
+}

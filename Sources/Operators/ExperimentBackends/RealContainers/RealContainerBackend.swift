@@ -1,0 +1,161 @@
+import LiveBackend
+import Harm
+import Applications
+import Causes
+import ClusterControl
+import DockerCLI
+import EngineTransport
+import EngineTypes
+import Experiment
+import ExperimentPlanning
+import LabClient
+import LabStore
+import OSSupport
+import Scenarios
+import Shell
+import SimBase
+import SimKernel
+import SwarmStore
+import World
+
+/// A running lab with real containers, as an experiment measures it.
+package final class RealContainerBackend: ExperimentBackend {
+  private let lab: RunningLabBackend
+  private let control: LabControlSocketClient
+  private let observer: RealProgramObserver
+  private var injectedFaults: [FaultParser.TimedFault] = []
+  private var lastDetails: LabSample = LabSample()
+  private var lastSampleTime: Instant = .zero
+  /// The first error of a sample or a probe. Nothing that is measured after it can be trusted.
+  private var measurementError: LabError?
+
+  package init(_ folder: LabFolder, observer: RealProgramObserver) throws(LabError) {
+    lab = try RunningLabBackend(folder)
+    control = try LabControlSocketClient(folder)
+    self.observer = observer
+  }
+
+  package var failure: LabError? {
+    InterruptHandler.isRaised ? .interrupted("interrupted.") : measurementError ?? lab.failure
+  }
+
+  // MARK: Measuring
+
+  package var samplingInterval: Duration { .milliseconds(250) }
+  package var runsRealPrograms: Bool { true }
+  package var haveFaultsHadEffect: Bool { sampleDetails().haveFaultsHadEffect }
+  package var unmodelled: [String] { sampleDetails().unmodelled }
+
+  package func missingReplicaCauses(of service: String) -> [Cause] {
+    sampleDetails(of: [service]).missingReplicaCauses
+  }
+  package func testedRecoveryCommands(of service: String) -> [RemedyCommand] { [] }
+  package func mayHaveLostRequestsSinceLastCall() -> Bool { true }
+  package func store(ofLeader host: HostID) -> Store? { nil }
+
+  package func countReplicas(of services: [String], from host: HostID) -> ReplicaCounts {
+    guard var counts = takeSample(of: services, from: host)?.counts else {
+      return ReplicaCounts(services: services.count)
+    }
+    observer.subtractTasksNotListening(from: &counts, of: services)
+    return counts
+  }
+
+  /// Waits in short steps, to keep observing the programs and to notice Ctrl+C.
+  package func advanceTime(until instant: Instant) throws(ExperimentError) {
+    repeat {
+      if elapsed - lastSampleTime >= samplingInterval { takeSample() }
+      scheduler.wait(until: instant, atMost: samplingInterval)
+      if let failure { throw .cannotTell("\(failure)") }
+    } while now < instant
+  }
+
+  private func sampleDetails(of services: [String] = []) -> LabSample {
+    lastDetails = takeSample(of: services, wantsDetails: true) ?? lastDetails
+    return lastDetails
+  }
+
+  @discardableResult
+  private func takeSample(of services: [String] = [], from host: HostID = HostID(0), wantsDetails: Bool = false)
+    -> LabSample?
+  {
+    let request = LabSample.request(services: services, observer: host, wantsDetails: wantsDetails)
+    do throws(LabError) {
+      let response = try control.send(EngineRequest("POST", "/sample", body: Array(request.text.utf8)))
+      guard let sample = LabSample(archived: response.body) else {
+        throw .undecided("the lab is served by another build of swarmlab. Run the experiment again.")
+      }
+      observer.record(sample.tasks)
+      if let (service, reason) = sample.startErrors.first(where: { observer.servicesNeverStarted.contains($0.key) }) {
+        throw .undecided("\(service) cannot start: \(reason.printable)\nCorrect that, or add --ignore \(service).")
+      }
+      lastSampleTime = elapsed
+      return sample
+    } catch {
+      measurementError = measurementError ?? error
+      return nil
+    }
+  }
+
+  // MARK: Probes
+
+  /// Starts a probe in the lab, as a simulated experiment does. The lab does not speak TLS, so those requests come from
+  /// this process, through the node's port on the loopback interface.
+  package func startProbe(_ probe: AvailabilityProbe, at entryNode: HostID) -> any RunningProbe {
+    if probe.usesTLS { return LabTLSProbe(probe, at: entryNode, control: control) }
+    let words = probe.loadCommand(address: lab.plan.nodes[entryNode.index].address)
+    let body: JSON = ["words": .stringArray(words), "follow": true]
+    let request = EngineRequest("POST", "/run", body: Array(body.text.utf8))
+    return LabLoadProbe(try? lab.startEngineRequest(request, socket: lab.folder.sockets.control)) { [weak self] in
+      self?.measurementError = .undecided("the lab has stopped sending requests to port \(probe.port).")
+    }
+  }
+
+  // MARK: Faults
+
+  package var faultContext: any FaultInjectableCluster {
+    var targets = sampleDetails().faultTargets
+    targets.targetRNG = SeededRNG(seed: lab.plan.seed, label: "fault/\(injectedFaults.count)")
+    targets.injectedFaults = injectedFaults
+    return targets
+  }
+
+  package func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError) {
+    var words = FaultParser.commandText(for: timedFault.fault, in: faultContext).split(separator: " ").map(String.init)
+    if let duration = timedFault.duration { words += ["--for", duration.description] }
+    _ = try control.post("/chaos", ["words": .stringArray(words)])
+    injectedFaults.append(timedFault)
+  }
+
+  // MARK: The running lab
+
+  package var scheduler: CooperativeScheduler { lab.scheduler }
+  package var now: Instant { lab.now }
+  package var elapsed: Instant { lab.elapsed }
+  package var date: Timestamp { lab.date }
+  package var nodes: [ClusterNode] { lab.nodes }
+  package var firstNodeNames: [String] { lab.firstNodeNames }
+  package var summary: ClusterRunDiagnostics { lab.summary }
+
+  package func idle(untilAlarm alarm: Instant?, orTimeout timeout: Instant?) {
+    lab.idle(untilAlarm: alarm, orTimeout: timeout)
+  }
+
+  package func startEngineRequest(_ request: EngineRequest, at location: CommandLocation) throws(EngineUnreachableError)
+    -> any InFlightHTTPRequest
+  {
+    try lab.startEngineRequest(request, at: location)
+  }
+
+  package func perform(_ command: ControlCommand, for program: any CLIHost & InterruptibleWaiter) throws(LabError)
+    -> ControlReply
+  {
+    try lab.perform(command, for: program)
+  }
+
+  package func files(of node: String) -> FileTree? { lab.files(of: node) }
+
+  package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) throws(LabError) {
+    try lab.applyFileChanges(changes, toNode: node)
+  }
+}

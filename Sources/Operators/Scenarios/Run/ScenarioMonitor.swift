@@ -1,0 +1,216 @@
+import Harm
+import Applications
+import ClusterControl
+import ExperimentPlanning
+import SimBase
+import SimKernel
+import World
+
+/// Watches a scenario: keeps the probes on a surviving node, and records lost requests and missing replicas.
+final class ScenarioMonitor {
+  struct LostRequest {
+    let time: Duration
+    let outcome: RequestOutcome
+  }
+
+  private struct ClusteredStore {
+    let memberIndices: [Int]
+    let quorum: Int
+  }
+
+  private struct ActiveProbe {
+    let entry: HostID
+    let began: Duration
+    let running: any RunningProbe
+  }
+
+  /// The node from which the cluster is observed. It is the first node that no fault has affected, and managers are
+  /// preferred.
+  private(set) var observer: HostID
+  private(set) var replicaCounts: ReplicaCounts
+  /// Whether a recovery or an update is in progress.
+  private(set) var isProgressing: Bool
+  /// The lost requests of each probe.
+  private(set) var losses: [[LostRequest]]
+  /// For each service, the periods during which a task received traffic before its server was listening.
+  private var notListeningTimes: [[Outage]]
+  /// The last time at which the cluster was disrupted. A disruption is a lost request, a missing replica, a missing
+  /// leader, or a recovery in progress.
+  private(set) var lastDisruption: Duration = .zero
+  private(set) var lastLoss: Duration?
+  /// For each service, the periods during which the service was down while a new task waited to pass its health check.
+  private var healthWaits: [[Outage]]
+  private let backend: any ExperimentBackend
+  private let steady: SteadyState
+  private let began: Instant
+  private var senders: [ActiveProbe?]
+  private var services: [ScenarioResult.AvailabilityMeasurement]
+  private var desired: [Int]
+  /// For each service, the number of replicas that were missing before the scenario.
+  private let shortfalls: [Int]
+  private var avoided: Set<HostID>?
+  private var lastSample: Duration = .zero
+  /// The time up to which the services' outages and other periods are recorded. The replica counts have been the same
+  /// in all samples since then.
+  private var recordedUntil: Duration = .zero
+  private var isAtFullStrength: Bool = true
+  private let names: [String]
+  private let serviceIndices: [String: Int]
+  /// For each service, the clustered data store of which it is a member; nil if there is none.
+  private let stores: [ClusteredStore?]
+
+  init(of steady: SteadyState, application: ApplicationDescription, on backend: any ExperimentBackend, observer: HostID)
+  {
+    self.observer = observer
+    self.steady = steady
+    self.backend = backend
+    began = backend.now
+    names = steady.replicas.keys
+    let indices = Dictionary(uniqueKeysWithValues: zip(names, names.indices))
+    serviceIndices = indices
+    stores = names.map { name in
+      let description = application[name]
+      if description.members.isEmpty { return nil }
+      return ClusteredStore(memberIndices: description.members.compactMap { indices[$0] }, quorum: description.quorum)
+    }
+    services = names.map { ScenarioResult.AvailabilityMeasurement(name: $0, service: $0) }
+    senders = steady.probes.map { _ in nil }
+    losses = steady.probes.map { _ in [] }
+    notListeningTimes = names.map { _ in [] }
+    healthWaits = names.map { _ in [] }
+    let counts = backend.countReplicas(of: names, from: observer)
+    desired = zip(counts.services, steady.replicas.values).map { $0.desired ?? $1 }
+    shortfalls = zip(desired, steady.replicas.values).map { max(0, $0 - $1) }
+    replicaCounts = counts
+    isProgressing = counts.isProgressing
+  }
+
+  var elapsed: Duration { backend.now - began }
+
+  /// Returns whether a task of a service is starting, or any update is in progress.
+  func isRecovering(_ service: String) -> Bool {
+    guard let counts = serviceIndices[service].map({ replicaCounts.services[$0] }) else { return false }
+    return replicaCounts.isUpdating || counts.notListening + counts.awaitingHealth > 0
+  }
+
+  func periodsNotListening(of service: String) -> [Outage] {
+    serviceIndices[service].map { notListeningTimes[$0] } ?? []
+  }
+
+  /// Returns the longest time for which a service was down while a new task waited for its health check.
+  func longestHealthWait(of service: String) -> Duration {
+    serviceIndices[service].flatMap { healthWaits[$0].map { $0.end - $0.start }.max() } ?? .zero
+  }
+
+  /// Returns whether a service has no task that serves requests. For a member of a clustered data store, returns
+  /// whether the store has lost its quorum.
+  private func isDown(serviceAt index: Int) -> Bool {
+    guard let store = stores[index] else { return replicaCounts.services[index].serving == 0 }
+    return store.memberIndices.reduce(0) { $0 + replicaCounts.services[$1].serving } < store.quorum
+  }
+
+  func servingReplicaCount(_ service: String) -> Int {
+    serviceIndices[service].map { replicaCounts.services[$0].serving } ?? 0
+  }
+
+  /// Starts the probes, or moves them away from nodes that a fault is about to hit, as a load balancer would.
+  func startOrMoveProbes(avoiding affectedNodes: Set<HostID>) {
+    if exchange(&avoided, with: affectedNodes) == affectedNodes { return }
+    observer = backend.firstNodeNames.indices.map { HostID($0) }.first { !affectedNodes.contains($0) } ?? observer
+    collectLostRequests()
+    for (index, probe) in steady.probes.enumerated() {
+      let entry = steady.probeTargetNode(of: probe, excluding: affectedNodes, on: backend)
+      if let sender = senders[index], !affectedNodes.contains(sender.entry) || sender.entry == entry { continue }
+      senders[index]?.running.stop()
+      senders[index] = ActiveProbe(entry: entry, began: elapsed, running: backend.startProbe(probe, at: entry))
+    }
+  }
+
+  func sampleAvailability() {
+    let now = elapsed
+    let counts = backend.countReplicas(of: names, from: observer)
+    if lastSample == .zero || counts != replicaCounts {
+      recordPeriodsUntilLastSample()
+      replicaCounts = counts
+      classifyServices()
+    }
+    lastSample = now
+    collectLostRequests()
+    if !isAtFullStrength || isProgressing || replicaCounts.leader == nil { lastDisruption = now }
+  }
+
+  /// Decides from the current replica counts which services lack replicas, and which are down.
+  private func classifyServices() {
+    isAtFullStrength = true
+    isProgressing = replicaCounts.isProgressing
+    for (index, count) in replicaCounts.services.enumerated() {
+      desired[index] = count.desired ?? desired[index]
+      let isShort = count.serving < desired[index] - shortfalls[index]
+      let isInOutage = isDown(serviceAt: index) && desired[index] > 0
+      services[index].endsShort = isShort
+      services[index].endsInOutage = isInOutage
+      if isShort { isAtFullStrength = false }
+    }
+  }
+
+  /// Records the periods of the samples that were taken since the replica counts last changed.
+  private func recordPeriodsUntilLastSample() {
+    let start = exchange(&recordedUntil, with: lastSample)
+    let end = lastSample
+    if start == end { return }
+    for (index, count) in replicaCounts.services.enumerated() {
+      if services[index].endsShort { services[index].shortages.appendOrExtendOutage(from: start, to: end) }
+      if services[index].endsInOutage { services[index].outages.appendOrExtendOutage(from: start, to: end) }
+      if count.serving == 0, count.awaitingHealth > 0 { healthWaits[index].appendOrExtendOutage(from: start, to: end) }
+      if count.notListening > 0 { notListeningTimes[index].appendOrExtendOutage(from: start, to: end) }
+    }
+  }
+
+  private func collectLostRequests() {
+    guard backend.mayHaveLostRequestsSinceLastCall() else { return }
+    for (index, sender) in senders.enumerated() {
+      guard let sender else { continue }
+      for (number, outcome) in sender.running.takeLostRequests() {
+        losses[index].append(
+          LostRequest(time: sender.began + steady.probes[index].interval * Int64(number), outcome: outcome))
+        lastDisruption = elapsed
+        lastLoss = elapsed
+      }
+    }
+  }
+
+  func stopProbes() { for sender in senders { sender?.running.stop() } }
+
+  /// Waits for the requests in flight, and returns the measurements.
+  func finishMeasurements() throws(ExperimentError) -> ScenarioResult {
+    recordPeriodsUntilLastSample()
+    var result = ScenarioResult()
+    result.window = lastSample
+    result.services = services
+    result.gaps = steady.gaps
+    result.unmeasured = steady.unmeasured
+    try backend.advanceTime(until: backend.now + (steady.probes.map(\.timeout).max() ?? .zero))
+    collectLostRequests()
+    for (probe, all) in zip(steady.probes, losses) {
+      let times = all.map(\.time).filter { $0 < lastSample }
+      let outages = Outage.groupIntoOutages(lossTimes: times, requestInterval: probe.interval)
+      result.ports.append(
+        ScenarioResult.AvailabilityMeasurement(
+          name: probe.name, service: probe.routedTo ?? probe.service, outages: outages,
+          endsInOutage: outages.last.map { lastSample - $0.end < .seconds(1) } ?? false,
+          requests: Int((lastSample + probe.interval - .nanoseconds(1)).nanoseconds / probe.interval.nanoseconds),
+          lost: times.count))
+    }
+    return result
+  }
+}
+
+extension ReplicaCounts {
+  fileprivate var isProgressing: Bool { isUpdating || services.contains { $0.notListening + $0.awaitingHealth > 0 } }
+}
+
+extension [Outage] {
+  fileprivate mutating func appendOrExtendOutage(from start: Duration, to end: Duration) {
+    if last?.end == start { self[count - 1].end = end } else { append(Outage(start: start, end: end)) }
+  }
+}

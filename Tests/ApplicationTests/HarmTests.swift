@@ -1,0 +1,80 @@
+import SimBase
+import Simulation
+import Testing
+
+@testable import Applications
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+
+/// Harm that the first and last state of a run do not show, and how a report tells it.
+@Suite struct HarmTests {
+  private static let shop = """
+    services:
+      api: {image: "example/api:1"}
+      proxy: {image: "nginx:1.27", configs: [{source: site1, target: /etc/nginx/conf.d/default.conf}]}
+      db:
+        image: postgres:16
+        environment: {POSTGRES_PASSWORD_FILE: /run/secrets/password}
+        secrets: [{source: password1, target: password}]
+        volumes: ["data:/var/lib/postgresql/data"]
+        deploy: {placement: {constraints: [node.hostname==worker1]}}
+    volumes: {data: {}}
+    configs: {site1: {file: site}}
+    secrets: {password1: {file: password}}
+    """
+  private static let files = ["site": "server { location / { proxy_pass http://api:8000; } }\n", "password": "one\n"]
+
+  private func makeLab() throws -> PlannedLab {
+    try PlannedLab(deploying: Self.shop, files: Self.files.mapValues { String($0.dropLast()) })
+  }
+
+  @Test func aSecondWriterOpensTheReportWithoutAThresholdAndItsRepairPasses() throws {
+    var lab = try makeLab()
+    #expect(try lab.plan("service scale s_db=2").openingSentences[0].includes("runs more than once on the same data"))
+    try lab.run("docker service scale -d s_db=2")
+    lab.simulation.advance(by: .minutes(1))
+    #expect(try lab.plan("--max-outage 30s service scale s_db=1").verdict == .passed)
+  }
+
+  @Test func aCertainFailurePrecedesADoubt() throws {
+    let report = try makeLab().plan("service update --user 1000 --reserve-memory 640G s_api", asRealSwarm: true)
+    #expect(report.openingSentences[0].includes("never ends"))
+  }
+
+  @Test(arguments: [
+    ("password", "one", "two", false), ("site", "8000", "8080", false), ("site", "server {", "server { gzip on;", true),
+  ])
+  func aNewLoginOrPortIsADoubtAlsoInAFile(file: String, old: String, new: String, passes: Bool) throws {
+    var files = Self.files
+    files[file] = files[file]?.replacing(old, with: new)
+    files["s.yml"] = Self.shop.replacing(file + "1", with: file + "2")
+    let report = try makeLab().plan("--max-outage 1m stack deploy -c s.yml s", files: files, asRealSwarm: true)
+    #expect(report.verdict == (passes ? .passed : .cannotTell), "\(report.text)")
+  }
+
+  @Test(arguments: [("block node-of(s_db.1) all --for 120s", true), ("power-cut node-of(s_db.1)", false)])
+  func aContainerBehindAPartitionIsASecondWriter(fault: String, runsTwice: Bool) throws {
+    let stack = """
+      services:
+        db: {image: "postgres:17", environment: {POSTGRES_PASSWORD: example}, volumes: ["data:/var/lib/postgresql/data"]}
+      volumes: {data: {driver_opts: {type: nfs, o: "addr=10.0.0.9,rw", device: ":/export"}}}
+      """
+    let report = try TestExperiment(stack, ["--fault", fault, "--max-outage", "90s"]).run()
+    #expect(report.kinds.contains("several-writers") == runsTwice)
+    #expect(report.verdict == (runsTwice ? .failed : .passed))
+  }
+
+  @Test func aRollingRebootGathersTheReplicasAndThenStopsThemTogether() throws {
+    let stack =
+      "services: {web: {image: nginx, ports: ['80:80'], deploy: {replicas: 2, placement: {constraints: [node.role==worker]}}}}"
+    let report = try TestExperiment(stack, ["--workers", "2"]).run(only: "reboot each node in turn")
+    #expect(report.kinds.contains("replicas-together"))
+  }
+
+  @Test func aRecordThatIsSilentAboutStateDoesNotAllowASecondReplica() throws {
+    let application = try TestExperiment("services: {a: {image: metabase/metabase}, b: {image: traefik/whoami}}").plan
+      .application
+    #expect(application.riskOfSecondTask(of: "s_a") != nil)
+    #expect(application.riskOfSecondTask(of: "s_b") == nil)
+  }
+}
