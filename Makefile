@@ -101,8 +101,8 @@ walk: build  ## take random walks through all that a user can do to a lab; ARGS=
 	@grep -a '^walk [0-9]' .build/unit.log
 
 kills: quick  ## kill a lab's server at random under load and look for what is lost; ARGS="ROUNDS SEED"
-	@python3 -B Tests/Clients/kills.py $(SWARMLAB) $(or $(ARGS),40)
-	@python3 -B Tests/Clients/rewind_kills.py $(SWARMLAB) $(or $(ARGS),100)
+	@python3 -B Tests/Integration/kills.py $(SWARMLAB) $(or $(ARGS),40)
+	@python3 -B Tests/Integration/rewind_kills.py $(SWARMLAB) $(or $(ARGS),100)
 
 clients: quick  ## drive labs with docker-py, the docker CLI, buildx and fish
 	@sh scripts/clients
@@ -140,10 +140,10 @@ bench-build:  ## time the first build, `make test` and `make build` in fresh clo
 	@bash scripts/bench-build
 
 bench-storage: build  ## measure folder size, memory and resume time at 1x and 10x
-	@python3 -B Tests/Clients/storage.py $(OPTIMISED)
+	@python3 -B Tests/Integration/storage.py $(OPTIMISED)
 
 bench-rewind: build  ## time a rewind beside a fresh `up`
-	@python3 -B Tests/Clients/rewind.py $(OPTIMISED)
+	@python3 -B Tests/Integration/rewind.py $(OPTIMISED)
 
 bench-class: build  ## measure a class of 100 scripted students; ARGS="STUDENTS SECONDS"
 	@sh scripts/bench-class $(ARGS)

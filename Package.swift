@@ -34,9 +34,10 @@ func module(
     name: name, dependencies: imports, path: "Sources/\(layer)/\(name)", exclude: exclude, swiftSettings: settings)
 }
 
-func tests(_ name: String, _ imports: [Target.Dependency], resources: [Resource] = []) -> Target {
+func tests(_ layer: String, _ name: String, _ imports: [Target.Dependency], resources: [Resource] = []) -> Target {
   .testTarget(
-    name: name, dependencies: imports, path: "Tests/\(name)", resources: resources, swiftSettings: standard + indexing)
+    name: name, dependencies: imports, path: "Tests/\(layer)/\(name)", resources: resources,
+    swiftSettings: standard + indexing)
 }
 
 /// What several test targets share.
@@ -171,48 +172,57 @@ let package = Package(
     support("Deadlines", [library("Atomics", "swift-atomics")]),
     support("LeaderRig", ["SwarmManager"]),
     support("Transcripts", []),
-    tests("AddressesTests", ["Addresses"]),
-    tests("AllocatorTests", ["LeaderRig"]),
-    tests("ApplicationTests", ["ExperimentBackends"]),
-    tests("BuildKitTests", ["BuildKit", "Simulation"]),
-    tests("BuilderTests", ["Builder"]),
-    tests("CaptureTests", ["Experiment"]),
-    tests("ComposeTests", ["Compose"]),
-    tests("ControlAPITests", ["SwarmManager"]),
-    tests("DataplaneTests", ["Dataplane"]),
-    tests("DiagnosisTests", ["InProcessBackend"], resources: [.copy("Fixtures")]),
-    tests("DispatcherTests", ["LeaderRig"]),
-    tests("DockerCLITests", ["DockerCLI"], resources: [.copy("Fixtures")]),
-    tests("DockerMachineCLITests", ["DockerMachineCLI"]),
-    tests("EngineAPITests", ["EngineAPI"], resources: [.copy("Fixtures")]),
-    tests("EngineOperationTests", ["Simulation"], resources: [.copy("Fixtures")]),
-    tests("EngineTests", ["Engine"]),
-    tests("EngineTypesTests", ["EngineTypes"]),
-    tests("HistoryTests", ["Chaos"]),
-    tests("ImageLockTests", ["ImageLocking", "Personas"], resources: [.copy("Fixtures")]),
-    tests("InvariantsTests", ["Simulation"]),
-    tests("LeaderTests", ["LeaderRig"]),
-    tests("NetToolsTests", ["NetTools"]),
-    tests("OrchestratorTests", ["SwarmManager"]),
-    tests("PersonasTests", ["Personas"]),
-    tests("RaftTests", ["Raft", "Transcripts"], resources: [.copy("Testdata")]),
-    tests("RealContainersTests", ["RealContainers"]),
-    tests("RealSwarmBackendTests", ["ExperimentBackends"]),
-    tests("LabFilesTests", ["InProcessBackend"]),
-    tests("RecordedSwarmTests", ["InProcessBackend"]),
-    tests("SchedulerTests", ["LeaderRig"]),
-    tests("ServerTests", ["Deadlines", "Dockerd"]),
-    tests("ShellTests", ["Shell"]),
-    tests("SimBaseTests", ["Archives", "Crypto"]),
-    tests("SimKernelTests", ["SimKernel", "Transcripts"], resources: [.copy("Testdata")]),
-    tests("SimServersTests", ["SimServers"]),
-    tests("SimulationTests", ["Simulation"]),
-    tests("SwarmlabTests", ["Deadlines", "swarmlab"]),
-    tests("TidyTests", []),
-    tests("TimelineTests", ["Simulation"]),
-    tests("WorkerTests", ["SwarmWorker"]),
-    tests("WorkloadsTests", ["Workloads"]),
-    tests("YAMLTests", ["YAML"]),
+
+    tests("Core", "EngineTypesTests", ["EngineTypes"]),
+    tests("Core", "SimBaseTests", ["Archives", "Crypto"]),
+    tests("Core", "SimKernelTests", ["SimKernel", "Transcripts"], resources: [.copy("Testdata")]),
+    tests("Core", "YAMLTests", ["YAML"]),
+
+    tests("Host", "AddressesTests", ["Addresses"]),
+    tests("Host", "DataplaneTests", ["Dataplane"]),
+    tests("Host", "EngineTests", ["Engine"]),
+    tests("Host", "NetToolsTests", ["NetTools"]),
+    tests("Host", "PersonasTests", ["Personas"]),
+    tests("Host", "ShellTests", ["Shell"]),
+    tests("Host", "SimServersTests", ["SimServers"]),
+    tests("Host", "WorkloadsTests", ["Workloads"]),
+
+    tests("Swarm", "AllocatorTests", ["LeaderRig"]),
+    tests("Swarm", "ControlAPITests", ["SwarmManager"]),
+    tests("Swarm", "DispatcherTests", ["LeaderRig"]),
+    tests("Swarm", "LeaderTests", ["LeaderRig"]),
+    tests("Swarm", "OrchestratorTests", ["SwarmManager"]),
+    tests("Swarm", "RaftTests", ["Raft", "Transcripts"], resources: [.copy("Testdata")]),
+    tests("Swarm", "SchedulerTests", ["LeaderRig"]),
+    tests("Swarm", "WorkerTests", ["SwarmWorker"]),
+
+    tests("Cluster", "BuilderTests", ["Builder"]),
+    tests("Cluster", "DiagnosisTests", ["InProcessBackend"], resources: [.copy("Fixtures")]),
+    tests("Cluster", "EngineAPITests", ["EngineAPI"], resources: [.copy("Fixtures")]),
+    tests("Cluster", "EngineOperationTests", ["Simulation"], resources: [.copy("Fixtures")]),
+    tests("Cluster", "HistoryTests", ["Chaos"]),
+    tests("Cluster", "InvariantsTests", ["Simulation"]),
+    tests("Cluster", "SimulationTests", ["Simulation"]),
+    tests("Cluster", "TimelineTests", ["Simulation"]),
+
+    tests("Clients", "ComposeTests", ["Compose"]),
+    tests("Clients", "DockerCLITests", ["DockerCLI"], resources: [.copy("Fixtures")]),
+    tests("Clients", "DockerMachineCLITests", ["DockerMachineCLI"]),
+
+    tests("Server", "BuildKitTests", ["BuildKit", "Simulation"]),
+    tests("Server", "RealContainersTests", ["RealContainers"]),
+    tests("Server", "ServerTests", ["Deadlines", "Dockerd"]),
+
+    tests("Backends", "LabFilesTests", ["InProcessBackend"]),
+    tests("Backends", "RealSwarmBackendTests", ["ExperimentBackends"]),
+    tests("Backends", "RecordedSwarmTests", ["InProcessBackend"]),
+
+    tests("Operators", "ApplicationTests", ["ExperimentBackends"]),
+    tests("Operators", "CaptureTests", ["Experiment"]),
+    tests("Operators", "ImageLockTests", ["ImageLocking", "Personas"], resources: [.copy("Fixtures")]),
+
+    tests("App", "SwarmlabTests", ["Deadlines", "swarmlab"]),
+    tests("App", "TidyTests", []),
   ],
   swiftLanguageModes: [.v6]
 )

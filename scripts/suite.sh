@@ -54,6 +54,6 @@ use_dockerd() {
         for package in *.deb; do dpkg -x "$package" .; done
     ) || skip "Debian's Docker could not be fetched"
   fi
-  python3 -B Tests/Clients/real.py "$SWARMLAB" probe ||
+  python3 -B Tests/Integration/real.py "$SWARMLAB" probe ||
     skip "no Docker can run here; it takes root, python3, docker.io and busybox-static"
 }

@@ -13,7 +13,7 @@ from axe_playwright_python.sync_playwright import Axe
 from playwright.sync_api import expect, sync_playwright
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.append(str(ROOT / "Tests/Clients"))
+sys.path.append(str(ROOT / "Tests/Integration"))
 from classroom import Classroom
 from lab import Lab
 

@@ -9,7 +9,7 @@ from stage import MARKUP, ROOT, Classroom, Stage
 
 class Teacher(Stage):
     def setUp(self):
-        self.room = Classroom(os.environ["SWARMLAB"], "--lab", str(ROOT / "Tests/Clients/class-sample.lab.md"))
+        self.room = Classroom(os.environ["SWARMLAB"], "--lab", str(ROOT / "Tests/Integration/class-sample.lab.md"))
         self.addCleanup(self.room.remove)
 
     def visit(self, url, **options):

@@ -1,4 +1,4 @@
-# Shell functions of the random walks (Tests/SwarmlabTests/RandomWalk), for what has no single command.
+# Shell functions of the random walks (Tests/App/SwarmlabTests/RandomWalk), for what has no single command.
 # They act on the lab that SWARMLAB_LAB names.
 # shellcheck shell=bash
 

@@ -298,7 +298,7 @@ enum Benchmarks {
 
   /// Runs a script that measures a lab server from outside, and returns the number that it prints.
   static func readMeasurement(fromScript script: String, arguments: String) throws -> Double {
-    try readMeasurement(printedBy: "python3 Tests/Clients/\(script) \(swarmlab) \(arguments)")
+    try readMeasurement(printedBy: "python3 Tests/Integration/\(script) \(swarmlab) \(arguments)")
   }
 
   /// Runs a command and returns the number that it prints.

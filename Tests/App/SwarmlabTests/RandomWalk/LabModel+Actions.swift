@@ -1,0 +1,333 @@
+import Foundation
+
+/// Each action's shell commands, and its effect on the model.
+extension LabModel {
+  /// Long enough for an election and for managers to reconnect.
+  private static let settle = "swarmlab clock advance 90s"
+  /// The option with which each lab is made, unless it is a copy.
+  static let imageLockOption =
+    "--image-lock '\(Command.repository)/Tests/Operators/ImageLockTests/Fixtures/format-1.json'"
+
+  /// Applies an action to the model and returns its commands; nil, with the model unchanged, if it is not possible now.
+  mutating func perform(_ action: WalkAction) -> [String]? {
+    let before = self
+    lab.beforeLastCommand = nil
+    guard let commands = commands(for: action, after: before.lab) else {
+      self = before
+      return nil
+    }
+    return commands
+  }
+
+  private mutating func commands(for action: WalkAction, after before: Lab) -> [String]? {
+    switch action.kind {
+    case .swarmObject: oneCommand(changeSwarmObject(action), after: before)
+    case .volume: changeVolume(action)
+    case .nodeFile: changeFile(action)
+    case .read: read(action)
+    case .pullLockedImage: runningNode(action).map(pullLockedImage)
+    case .backUp: backUp(action)
+    case .restore: restore(action)
+    case .lessonResponse: respondToLesson(action)
+    case .nodeDown: oneCommand(takeNodeDown(action), after: before)
+    case .nodeUp: bringNodesUp()
+    case .nodeRestart: restartNode(action)
+    case .slowNode: oneCommand(toggleSlowNode(action), after: before)
+    case .grow: oneCommand(grow(), after: before)
+    case .upgrade: changeEngineVersion(action)
+    case .scriptedMachine: useScriptedMachine(action)
+    case .stopAndUp: stopAndUp()
+    case .killServer: killServer()
+    case .replaceAndBringBack: replaceAndBringBack()
+    case .rewindCommand: rewind(to: before.beforeLastCommand, "")
+    case .rewindToInstant: checkpoint(action).flatMap { rewind(to: $0.timeline, " --to \($0.instant)s") }
+    case .undoRewind: rewind(to: before.beforeLastRewind, " --undo")
+    case .fork: copy(state) { "swarmlab fork \($0)" }
+    case .forkAtInstant:
+      checkpoint(action).map { point in
+        copy(point.timeline.state.keepingResponses(of: state)) { "swarmlab fork \($0) --at \(point.instant)s" }
+      }
+    case .save: save()
+    case .openSaved: savedFile.map { copy($0) { "swarmlab up --name \($0) --from saved.swarmlab" } }
+    case .openCapture: openCapture()
+    case .switchLab: switchLab()
+    }
+  }
+
+  private mutating func oneCommand(_ commands: [String]?, after before: Lab) -> [String]? {
+    lab.beforeLastCommand = before.timeline
+    return commands
+  }
+
+  private func runningNode(_ action: WalkAction) -> String? {
+    state.runningNodes.isEmpty ? nil : state.runningNodes[chosenBy: action.node]
+  }
+
+  // MARK: Ways into a node
+
+  private func inShell(of node: String, _ script: String, variant: Int) -> String {
+    [
+      "swarmlab exec \(node) sh -c '\(script)'", "docker-machine ssh \(node) '\(script)'",
+      "at_prompt \(node) '\(script)'",
+    ][chosenBy: variant]
+  }
+
+  private func write(_ action: WalkAction, to path: String, on node: String) -> String {
+    let base64 = Data("\(action.text)\n".utf8).base64EncodedString()
+    return [
+      inShell(of: node, "echo \(action.text) >\(path)", variant: action.variant / 4),
+      inShell(of: node, "echo \(action.text) >/tmp/new; mv /tmp/new \(path)", variant: action.variant / 4),
+      "echo \(action.text) >local; laptop_docker cp local \(node):\(path)",
+      "in_editor \(node) \(path) \(base64)",
+    ][chosenBy: action.variant]
+  }
+
+  // MARK: Content
+
+  private mutating func changeSwarmObject(_ action: WalkAction) -> [String]? {
+    guard state.hasQuorum else { return nil }
+    let kind = Facts.objectKinds[chosenBy: action.variant]
+    let name = "walk\(action.item % 3)"
+    let (key, docker) = ("\(kind) \(name)", "swarmlab exec \(state.runningManagers[chosenBy: action.node]) docker")
+    if kind == "service", let replicas = state.facts[key].flatMap({ Int($0) }), replicas < 3 {
+      state.facts[key] = "\(replicas + 1)"
+      return ["\(docker) service scale -d \(name)=\(replicas + 1)"]
+    }
+    if state.facts.removeValue(forKey: key) != nil { return ["\(docker) \(kind) rm \(name)"] }
+    state.facts[key] = ["config": action.text, "service": "1"][kind] ?? ""
+    switch kind {
+    case "service":
+      // The health check sleeps once it has passed, so kills, rewinds and copies meet skipped runs.
+      return ["\(docker) service create -d --name \(name) --health-cmd 'curl -f localhost' --health-interval 2s nginx"]
+    case "network": return ["\(docker) network create -d overlay \(name)"]
+    default: return ["echo \(action.text) | \(docker) \(kind) create \(name) -"]
+    }
+  }
+
+  private mutating func changeVolume(_ action: WalkAction) -> [String]? {
+    guard let node = runningNode(action) else { return nil }
+    let name = "walk\(action.item % 2)"
+    let (key, docker) = ("volume \(node):\(name)", "swarmlab exec \(node) docker")
+    let exists = state.facts[key] != nil
+    if exists, action.item % 5 == 0 {
+      state.facts[key] = nil
+      return ["\(docker) volume rm \(name)"]
+    }
+    state.facts[key] = action.text
+    if exists, action.item % 5 < 3 { return [write(action, to: "/var/lib/docker/volumes/\(name)/_data/f", on: node)] }
+    return [
+      "\(docker) run --name writer -v \(name):/v alpine sh -c 'echo \(action.text) >/v/f'", "\(docker) rm writer",
+    ]
+  }
+
+  private mutating func changeFile(_ action: WalkAction) -> [String]? {
+    guard let node = runningNode(action) else { return nil }
+    let name = "walk\(action.item % 3)"
+    let key = "file \(node):\(name)"
+    if state.facts[key] != nil, action.item % 4 == 0 {
+      state.facts[key] = nil
+      return [inShell(of: node, "rm /srv/\(name)", variant: action.variant)]
+    }
+    state.facts[key] = action.text
+    guard action.item % 5 == 0 else { return [write(action, to: "/srv/\(name)", on: node)] }
+    return ["swarmlab exec \(node) docker run --rm -v /srv:/s alpine sh -c 'echo \(action.text) >/s/\(name)'"]
+  }
+
+  /// Looks at a node, or sets modes there. Neither changes a fact.
+  private func read(_ action: WalkAction) -> [String]? {
+    guard let node = runningNode(action) else { return nil }
+    let name = "walk\(action.item % 3)"
+    let expected = state.facts["file \(node):\(name)"] ?? ""
+    let ways = [
+      "swarmlab exec \(node) ls /",
+      "test \"$(swarmlab exec \(node) cat /srv/\(name) 2>/dev/null)\" = '\(expected)'",
+      "laptop_docker cp \(node):/var/lib/docker - >/dev/null",
+      inShell(of: node, "find /var/lib/docker -type f | xargs cat >/dev/null", variant: action.item),
+      inShell(of: node, "chmod -R go-w /var/lib/docker", variant: action.item),
+    ]
+    return [ways[chosenBy: action.variant]]
+  }
+
+  /// Pulls the locked image anew, which must still have its volume. That changes no fact.
+  private func pullLockedImage(on node: String) -> [String] {
+    let docker = "swarmlab exec \(node) docker"
+    let image = "registry.example.com/shop/api:1"
+    return [
+      "\(docker) pull -q \(image)",
+      #"test "$(\#(docker) image inspect -f '{{json .Config.Volumes}}' \#(image))" = '{"/data":{}}'"#,
+      "\(docker) rmi \(image)",
+    ]
+  }
+
+  private mutating func backUp(_ action: WalkAction) -> [String]? {
+    guard state.managers.count == 1, state.hasQuorum else { return nil }
+    state.backup = state.facts.swarmPart
+    return [inShell(of: "manager1", "tar cf /root/backup.tar -C /var/lib/docker swarm", variant: action.variant)]
+  }
+
+  private mutating func restore(_ action: WalkAction) -> [String]? {
+    guard let backup = state.backup, state.hasQuorum else { return nil }
+    for key in state.facts.swarmPart.keys { state.facts[key] = nil }
+    state.facts.merge(backup) { $1 }
+    let steps = [
+      "systemctl stop docker", "rm -rf /var/lib/docker/swarm", "tar xf /root/backup.tar -C /var/lib/docker",
+      "systemctl start docker",
+    ]
+    return [inShell(of: "manager1", steps.joined(separator: " && "), variant: action.variant), Self.settle]
+  }
+
+  /// Answers a question of `walk.lab.md`, of which only the first answer counts, reveals one of its two hints, or
+  /// gives it up.
+  private mutating func respondToLesson(_ action: WalkAction) -> [String] {
+    if action.variant % 4 == 1 {
+      state.facts["response challenge"] = "gave-up"
+      return ["in_lesson ''", "swarmlab lab debrief --give-up"]
+    }
+    if action.variant % 3 == 0 {
+      state.facts["response hints"] = state.facts["response hints"] == nil ? "1" : "2"
+      return [#"in_lesson '{"do":"hint","exercise":"walk"}'"#]
+    }
+    let question = "question-\(action.item % 2 + 1)"
+    state.facts["response \(question)"] = state.facts["response \(question)"] ?? action.text
+    return [#"in_lesson '{"do":"answer","question":"\#(question)","text":"\#(action.text)"}'"#]
+  }
+
+  // MARK: Nodes
+
+  private mutating func takeNodeDown(_ action: WalkAction) -> [String]? {
+    guard let node = runningNode(action) else { return nil }
+    state.facts["node \(node)"] = "down"
+    return ["swarmlab chaos \(["kill", "power-cut", "stop"][chosenBy: action.variant]) \(node)", Self.settle]
+  }
+
+  private mutating func bringNodesUp() -> [String]? {
+    let down = state.nodes.filter { !state.runningNodes.contains($0) }
+    for node in down { state.facts["node \(node)"] = "up" }
+    return down.isEmpty ? nil : down.map { "swarmlab chaos restart \($0)" } + [Self.settle]
+  }
+
+  private func restartNode(_ action: WalkAction) -> [String]? {
+    guard let node = runningNode(action) else { return nil }
+    let ways = [
+      "swarmlab chaos kill \(node); swarmlab chaos restart \(node)", "swarmlab chaos power-cut \(node) --for 5s",
+      "laptop_docker restart \(node)", "swarmlab exec \(node) systemctl restart docker",
+      "swarmlab chaos cut \(node) --for 20s", "swarmlab chaos freeze \(node) --for 20s",
+    ]
+    // A manager that returns with a higher term and a shorter log can spoil several elections in a row.
+    return [ways[chosenBy: action.variant], "swarmlab clock advance 10m"]
+  }
+
+  private mutating func toggleSlowNode(_ action: WalkAction) -> [String]? {
+    guard let node = runningNode(action) else { return nil }
+    if state.facts.removeValue(forKey: "slow \(node)") != nil { return ["swarmlab chaos heal \(node)"] }
+    state.facts["slow \(node)"] = ""
+    return ["swarmlab chaos slow \(node) 2ms"]
+  }
+
+  /// Upgrades a node to Docker 29, or downgrades it again.
+  private mutating func changeEngineVersion(_ action: WalkAction) -> [String]? {
+    guard let node = runningNode(action) else { return nil }
+    let isUpgraded = state.facts.removeValue(forKey: "engine \(node)") != nil
+    if !isUpgraded { state.facts["engine \(node)"] = "29.7.2" }
+    let script = isUpgraded ? "apt-get install -y --allow-downgrades docker-ce=5:28.*" : "apt-get upgrade -y"
+    return [inShell(of: node, script, variant: action.variant), Self.settle]
+  }
+
+  private mutating func grow() -> [String]? {
+    guard state.workers.count < 3, state.runningNodes == state.nodes else { return nil }
+    let node = "worker\(state.workers.count + 1)"
+    state.workers.append(node)
+    // A backup from before would not know the new member.
+    state.backup = nil
+    state.facts["node \(node)"] = "up"
+    state.facts["member \(node)"] = ""
+    return ["swarmlab up --workers \(state.workers.count)"]
+  }
+
+  /// Starts a machine outside the swarm, whose engine a shell runs. If it exists, calls its API and may remove it.
+  private mutating func useScriptedMachine(_ action: WalkAction) -> [String] {
+    let ping = "test \"$(laptop_docker exec rig curl -sS -m 30 localhost:2375/_ping)\" = OK"
+    if state.facts.updateValue("up", forKey: "node rig") == nil {
+      let script = "echo starting; exec dockerd -H tcp://0.0.0.0:2375"
+      return ["laptop_docker run -d --privileged --name rig docker:dind sh -c '\(script)'", Self.settle, ping]
+    }
+    if action.variant % 3 != 0 { return [ping] }
+    state.facts["node rig"] = nil
+    return [ping, "laptop_docker rm -f rig"]
+  }
+
+  // MARK: The server
+
+  private mutating func stopAndUp() -> [String] {
+    lab.forgetHistory()
+    return ["swarmlab stop", "swarmlab up", Self.settle]
+  }
+
+  private mutating func killServer() -> [String] {
+    lab.forgetHistory()
+    return ["kill_server", "swarmlab up", Self.settle]
+  }
+
+  /// Replaces the lab by a new one for a lesson, and brings the first one back. That changes no fact.
+  private mutating func replaceAndBringBack() -> [String] {
+    lab.forgetHistory()
+    return ["replace_lab", "bring_back_lab", Self.settle]
+  }
+
+  // MARK: Rewinds and copies
+
+  private func checkpoint(_ action: WalkAction) -> (instant: String, timeline: Timeline)? {
+    let all = lab.timeline.checkpoints
+    if all.isEmpty { return nil }
+    let index = action.item % all.count
+    return (all[index].instant, Timeline(state: all[index].state, checkpoints: Array(all[..<index])))
+  }
+
+  private mutating func rewind(to target: Timeline?, _ options: String) -> [String]? {
+    guard var target else { return nil }
+    target.state = target.state.keepingResponses(of: state)
+    lab.beforeLastRewind = lab.timeline
+    lab.timeline = target
+    return ["swarmlab clock rewind" + options]
+  }
+
+  /// Makes a new lab, which commands go to from here on. The one before the present lab is removed.
+  private mutating func copy(_ state: State, by command: (String) -> String) -> [String] {
+    labCount += 1
+    let name = "lab\(labCount)"
+    let removal = otherLab.map { ["swarmlab down --name \($0.name)"] } ?? []
+    otherLab = lab
+    lab = Lab(name: name, timeline: Timeline(state: state))
+    return removal + [command(name), "export SWARMLAB_LAB=\(name)", Self.settle]
+  }
+
+  private mutating func save() -> [String] {
+    savedFile = state
+    return ["swarmlab save saved.swarmlab"]
+  }
+
+  /// Captures the swarm and restores it as a new lab, which has the swarm's objects and nodes, but none of their files.
+  private mutating func openCapture() -> [String]? {
+    guard state.hasQuorum, let manager = state.runningManagers.last else { return nil }
+    // A manager that was restored from a backup may know an outdated version of a node that is down.
+    guard state.backup == nil || state.runningNodes == state.nodes else { return nil }
+    // A restored lab ignores users, so only the captured failure keeps this service from running there.
+    let failing =
+      "swarmlab exec \(manager) docker service create -d --name walkfails -u absent --restart-delay 20s nginx"
+    let preparation = state.facts.updateValue("1", forKey: "service walkfails") == nil ? [failing] : []
+    var nodeFacts = state.facts.filter { $0.key.hasPrefix("node ") || $0.key.hasPrefix("engine ") }
+    nodeFacts["node rig"] = nil
+    let restored = State(
+      managers: state.managers, workers: state.workers, facts: state.facts.swarmPart.merging(nodeFacts) { $1 })
+    let capture = #"(eval "$(swarmlab env \#(manager))"; swarmlab capture --with-configs swarm.json)"#
+    let options = "--from swarm.json --seed 1 --speed 20 \(Self.imageLockOption)"
+    return preparation + [Self.settle, capture] + copy(restored) { "swarmlab up --name \($0) \(options)" }
+  }
+
+  private mutating func switchLab() -> [String]? {
+    guard let other = otherLab else { return nil }
+    otherLab = lab
+    lab = other
+    return ["export SWARMLAB_LAB=\(other.name)"]
+  }
+}

@@ -1,0 +1,72 @@
+import Foundation
+import Testing
+
+/// What a lab asks of its real engine, which is a mock here. Real containers need Linux.
+@Suite(.enabled(if: Command.has("python3") && FileManager.default.fileExists(atPath: "/proc/self")))
+struct RealEngineSafetyTests {
+  private func lines(of script: String) throws -> [String] {
+    try Command().script(
+      """
+      mkdir -p share/engine share/data other; export DOCKER_HOST=unix://$HOME/share/engine/api
+      python3 \(Command.repository)/Tests/Integration/mock_engine.py share/engine/api requests &
+      for _ in $(seq 3000); do [ -e requests ] || sleep 0.1; done
+      up() { swarmlab up --workers 0 --containers real "$@" >&2; }
+      trap 'swarmlab down >&2' EXIT
+
+      """ + script
+    ).lines
+  }
+
+  @Test("no shared folder exposes the engine's socket, and only a harmless --share is advised") func binds() throws {
+    let found = try lines(
+      of: """
+        ln -s ../engine share/data/link; up --share "$HOME/share" --share /var/run --share "$HOME/run"
+        try() { (docker run -d "$@" app 2>&1 || true) | grep -oE 'control of the real|--share [^`]*|options for|starts nothing'; }
+        for path in /var/run/docker.sock /run "$HOME/share" "$HOME/share/data/link" "$HOME/run/swarmlab/lab"; do
+          try -v "$path:/x"
+        done
+        try --mount "type=bind,src=$HOME/share/engine/api,dst=/x"
+        try --mount "dst=/x,volume-opt=type=none,volume-opt=o=bind,volume-opt=device=$HOME/share/engine"
+        try -v "$HOME/other:/x" | sed "s|$HOME||"
+        try -v "$HOME/share/data:/x"
+        grep -o '"Source":"[^"]*' requests | sed "s|.*$HOME||"
+        """)
+    // The usual path of the socket gives the container its node's socket.
+    #expect(
+      found == ["starts nothing"] + Array(repeating: "control of the real", count: 5) + [
+        "options for", "--share /other", "starts nothing", "/run/swarmlab/lab/.node0.sock", "/share/data",
+      ])
+  }
+
+  @Test("a pull has the client's login or that of the user's helper, and the lab stores neither") func pulls() throws {
+    let found = try lines(
+      of: """
+        mkdir -p helpers .docker; PATH=$HOME/helpers:$PATH
+        echo '{"Username": "me", "Secret": "CANARY-helper"}' > answer
+        printf '#!/bin/sh\\ngrep -qx b.test && cat "$HOME/answer"' > helpers/docker-credential-test; chmod +x helpers/*
+        echo '{"credHelpers": {"b.test": "test"}}' > .docker/config.json
+        echo '{"auths": {"a.test": {"auth": "'$(printf me:CANARY-client | base64)'"}}}' > other/config.json
+        up
+        for registry in a b c; do docker --config other pull $registry.test/app >&2 || true; done
+        grep -o 'CANARY-[a-z]*' requests
+        docker --config other service create -d --with-registry-auth a.test/app >&2
+        stored() { grep -rqF "$(printf '{"username":"me","password":"%s' "$1" | base64)" "$SWARMLAB_HOME"; }
+        for start in CANARY- '[hidden'; do if stored "$start"; then echo "stored $start"; fi; done
+        """)
+    #expect(found == ["CANARY-client", "CANARY-helper", "stored [hidden"])
+  }
+
+  @Test("a login is checked by the real engine, unless its registry is in the lab") func login() throws {
+    let found = try lines(
+      of: """
+        up
+        login() { echo "$1" | docker login -u me --password-stdin $2 >/dev/null 2>&1 && echo accepted || echo refused; }
+        login right registry.example.com; cp .docker/config.json good
+        login wrong registry.example.com; login wrong
+        DOCKER_HOST=unix://$XDG_RUNTIME_DIR/swarmlab/lab/host.sock login wrong registry.example.com
+        login right localhost:5000; login right 192.168.99.100:5000
+        cmp good .docker/config.json; grep -c 'POST /auth' requests
+        """)
+    #expect(found == ["accepted", "refused", "refused", "refused", "refused", "refused", "4"])
+  }
+}

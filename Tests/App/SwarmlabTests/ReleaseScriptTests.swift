@@ -1,0 +1,46 @@
+import Foundation
+import Testing
+
+/// The scripts behind the GitHub Action and the release workflow. Shell scripts stand in for `gh` and `docker`.
+@Suite struct ReleaseScriptTests {
+  private let scripts = URL(fileURLWithPath: #filePath + "/../../../../scripts").standardized.path
+
+  @Test func theVersionNamesTheBuild() throws {
+    #expect(try Command().run(["--version"]).out.prefixMatch(of: /1\.\d+\.\d+\n(commit|build) \S{8,}\n/) != nil)
+  }
+
+  @Test func theActionPassesAStackAndFailsItsRegression() throws {
+    let result = try Command().script(
+      """
+      echo 'services: {web: {image: nginx, ports: ["80:80"], deploy: {replicas: 2}}}' >'my stack.yml'
+      swarmlab experiment -c 'my stack.yml' --seeds 1 --fault 'kill-task s_web.1' --write-baseline baseline.yml >&2
+      export STACK='my stack.yml' BASELINE=baseline.yml REPORTS=out GITHUB_STEP_SUMMARY=summary.md
+      export ARGUMENTS='--seeds=1
+      --fault=kill-task s_web.1'
+      act() { : >summary.md; sh '\(scripts)/action' >&2 && echo 0 || echo $?; grep -Eom1 'Passed|Failed|did not run' summary.md; }
+      act; ls out
+      echo 'services: {web: {image: nginx, ports: ["80:80"]}}' >'my stack.yml'; act
+      rm baseline.yml; act
+      """)
+    #expect(result.lines == ["0", "Passed", "junit.xml", "report.html", "1", "Failed", "64", "did not run"])
+  }
+
+  @Test func nothingIsPublishedUntilBothArchitecturesAreThere() throws {
+    let result = try Command().script(
+      """
+      mkdir mocks dist; PATH=$PWD/mocks:$PATH
+      for name in gh docker; do printf '#!/bin/sh\\necho "$*"\\n' >mocks/$name; chmod +x mocks/$name; done
+      printf '## 2.0.0\\nNew.\\n## 1.0.0\\nOld.\\n' >CHANGELOG.md
+      touch dist/swarmlab-2.0.0-linux-amd64-image.tar
+      sh '\(scripts)/publish' v2.0.0 lab.test/s || echo refused
+      touch dist/swarmlab-2.0.0-linux-arm64-image.tar
+      sh '\(scripts)/publish' v2.0.0 lab.test/s
+      """)
+    #expect(result.lines.first == "refused")
+    #expect(
+      result.lines.filter { $0.hasPrefix("push") } == ["push lab.test/s:2.0.0-amd64", "push lab.test/s:2.0.0-arm64"])
+    #expect(
+      result.lines.last?.hasPrefix("release create v2.0.0 --verify-tag --title swarmlab 2.0.0 --notes New. dist/")
+        == true)
+  }
+}

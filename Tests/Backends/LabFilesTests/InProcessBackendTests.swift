@@ -1,0 +1,64 @@
+import ClusterControl
+import FoundationEssentials
+import InProcessBackend
+import SimBase
+import Testing
+
+@testable import LabFiles
+
+/// Runs walkthroughs, recordings of proxies and the first lab in process, and checks their output.
+@Suite struct InProcessBackendTests {
+  private static let root = "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
+
+  static let transcripts = files("Tests/Transcripts")
+  static let walkthroughs = files("Tests/Walkthroughs")
+
+  private static func files(_ folder: String) -> [String] {
+    ((try? FileManager.default.contentsOfDirectory(atPath: "\(root)/\(folder)")) ?? [])
+      .filter { $0.hasSuffix(".md") }.sorted()
+  }
+
+  private static func run(_ path: String, seed: UInt64) throws -> LabRunReport {
+    let document = try LabDocument(String(contentsOfFile: "\(root)/\(path)", encoding: .utf8))
+    return LabRunner(document, file: path, on: try InProcessBackend(document, seed: seed)).runToEnd()
+  }
+
+  @Test("end-to-end user scenarios give the expected results", arguments: walkthroughs)
+  func goesWell(name: String) throws {
+    let report = try InProcessBackendTests.run("Tests/Walkthroughs/\(name)", seed: 7)
+    #expect(report.steps.count > 10)
+    #expect(report.isPassed, "\(report.text)")
+  }
+
+  @Test("a reverse proxy answers as the real program did", arguments: files("Tests/Proxies"))
+  func proxies(name: String) throws {
+    let report = try InProcessBackendTests.run("Tests/Proxies/\(name)", seed: 7)
+    #expect(report.steps.count > 10)
+    #expect(report.isPassed, "\(report.text)")
+  }
+
+  @Test("the first lab passes with its own seed, command for command") func firstLab() throws {
+    let report = try InProcessBackendTests.run("labs/001-a-swarm-in-your-laptop.lab.md", seed: 1)
+    #expect(report.steps.count > 20)
+    #expect(report.isPassed, "\(report.text)")
+  }
+
+  @Test("the same seed gives the same history, and another seed a different one") func seeds() throws {
+    let path = "Tests/Transcripts/\(Self.transcripts[0])"
+    let hashes = try [7, 7, 8].map { try InProcessBackendTests.run(path, seed: $0) }
+    #expect(hashes[0].summary.traceHash == hashes[1].summary.traceHash)
+    #expect(hashes[0].summary.traceHash != hashes[2].summary.traceHash)
+  }
+
+  @Test("a quiet CA rotation prints nothing, and replaces the root certificate") func quietRotation() throws {
+    let document = try LabDocument(
+      """
+      nodes: {managers: 1, workers: 0}
+      ```console
+      $ old=$(docker swarm ca); docker swarm ca --rotate --quiet; test "$old" != "$(docker swarm ca)"
+      ```
+      """)
+    let report = LabRunner(document, file: "ca.lab.md", on: try InProcessBackend(document, seed: 7)).runToEnd()
+    #expect(report.steps.map(\.actual) == [[]])
+  }
+}
