@@ -10,6 +10,7 @@ import World
 /// Makes the `HarmRecord` of one swarm of a lab, over the trial of a remedy.
 struct LabHarmRecorder {
   private let swarm: ClusterID?
+  private let firstStore: Store
   private let start: SwarmStateSnapshot
   private var watcher: ContainerWatcher
 
@@ -17,6 +18,7 @@ struct LabHarmRecorder {
     self.swarm = swarm
     // A manager without a leader still knows where the tasks ran.
     let store = Self.manager(of: swarm, in: world).flatMap { world[$0].store } ?? Store()
+    firstStore = store
     start = SwarmStateSnapshot(of: store, nodeNames: store.hostnames)
     watcher = ContainerWatcher(from: store, nodeNames: store.hostnames, dataUse: DataUse.init(catalogued:))
     watcher.observe(world)
@@ -27,7 +29,8 @@ struct LabHarmRecorder {
   func record(at world: World) -> HarmRecord {
     let store = Self.manager(of: swarm, in: world).flatMap { world[$0].isLeading ? world[$0].store : nil }
     let end = store.map { SwarmStateSnapshot(of: $0, nodeNames: $0.hostnames) }
-    return HarmRecord(from: start, to: end, data: watcher.ledger.losses)
+    let calls = store.map { BrokenCalls(before: firstStore, after: $0).losses() } ?? []
+    return HarmRecord(from: start, to: end, observed: watcher.ledger.losses + calls)
   }
 
   private static func manager(of swarm: ClusterID?, in world: World) -> HostID? {

@@ -11,20 +11,26 @@ package struct HarmRecord: Sendable, Archivable {
 
   package init() {}
 
-  package init(_ losses: [Loss]) {
-    self.losses = Loss.Kind.allCases.flatMap { kind in
-      losses.filter { $0.kind == kind }.sorted { $0.service < $1.service }
+  /// Of like losses, it keeps the largest. So the losses of several runs give the worst that any of them has.
+  package init(_ all: [Loss]) {
+    for loss in all {
+      if let known = losses.firstIndex(where: loss.isLike) {
+        if loss.exceeds(losses[known], slack: { _ in .zero }) { losses[known] = loss }
+      } else {
+        losses.append(loss)
+      }
     }
+    losses.sort { ($0.kind.rank, $0.service) < ($1.kind.rank, $1.service) }
   }
 
-  /// Records a run from `start` to `end`, which is nil without a quorum. `data` are the losses of its `DataLedger`.
-  package init(from start: SwarmStateSnapshot?, to end: SwarmStateSnapshot?, data: [Loss]) {
+  /// Records a run from `start` to `end`, which is nil without a quorum. `observed` are the losses in between.
+  package init(from start: SwarmStateSnapshot?, to end: SwarmStateSnapshot?, observed: [Loss]) {
     guard let end else {
-      self.init(data + [Loss(.quorumLost)])
+      self.init(observed + [Loss(.quorumLost)])
       return
     }
     let own = end.serviceNames.flatMap { [end.shortage(of: $0, since: start), end.failedUpdate(of: $0, since: start)] }
-    self.init(data + own.compactMap { $0 })
+    self.init(observed + own.compactMap { $0 })
   }
 
   package func contains(_ kind: Loss.Kind, of service: String) -> Bool {
@@ -32,12 +38,14 @@ package struct HarmRecord: Sendable, Archivable {
   }
 
   /// Returns what this record has lost beyond another, the worst first. Every verdict on a change asks this.
-  package func worse(than other: HarmRecord) -> [Loss] {
+  ///
+  /// Asked the other way round, it gives what is better. `slack` returns by how much a known loss may grow by chance.
+  package func worse(than other: HarmRecord, slack: (Loss) -> Duration = { _ in .zero }) -> [Loss] {
     losses.filter { loss in
       !other.losses.contains { known in
         // A service that was down can only gain tasks.
         let wasDown = known.kind == .serviceDown && loss.kind == .replicasMissing
-        return known.service == loss.service && (wasDown || known.kind == loss.kind && known.count >= loss.count)
+        return wasDown && known.service == loss.service || loss.isLike(known) && !loss.exceeds(known, slack: slack)
       }
     }
   }

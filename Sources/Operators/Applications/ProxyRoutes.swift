@@ -1,3 +1,4 @@
+import ServiceReading
 import EngineTypes
 import ImageCatalog
 import Personas
@@ -63,13 +64,8 @@ package struct ProxyRoutes: Sendable {
 
   /// Returns a route for each HTTP router in a service's Traefik labels.
   package static func traefikRoutes(of service: StackService) -> [Route] {
-    if service.labels.contains(where: { $0.key == "traefik.enable" && $0.value.lowercased() == "false" }) { return [] }
-    return service.labels.filter { $0.key.lowercased().matches(wildcard: "traefik.http.routers.*.rule") }.map {
-      key, rule in
-      let host = rule.firstMatch(of: /Host(?:Regexp)?\([`"]([\w.-]+)[`"]/).map { String($0.1) }
-      let path = rule.firstMatch(of: /(?:^|[^!])Path(?:Prefix)?\([`"](\/[\w.\/-]*)[`"]/).map { String($0.1) }
-      let router = String(key.dropFirst("traefik.http.routers.".count).dropLast(".rule".count))
-      return Route(host: host, path: path ?? "/", backend: service.name, evidence: "the label \(key)", router: router)
+    TraefikRouter.all(in: service.spec.annotations.labels).map {
+      Route(host: $0.host, path: $0.path, backend: service.name, evidence: "the label \($0.label)", router: $0.name)
     }
   }
 

@@ -65,9 +65,7 @@ package struct StackService: Sendable {
       guard let path = file?.name else { return nil }
       return (path.hasPrefix("/") ? path : defaultFolder + path, source)
     }
-    let ownNames = [shortName, spec.name].flatMap { [$0, "tasks." + $0] }
-    let otherNames = spec.joinedNetworks.flatMap(\.aliases) + [container.hostname]
-    hostNames = (ownNames + otherNames).filter { !$0.isEmpty }.map { $0.lowercased() }
+    hostNames = spec.hostNames + [shortName.lowercased()]
   }
 
   /// The name in the swarm, such as `s_web`.
@@ -107,11 +105,7 @@ package struct StackService: Sendable {
     return min(max(check.startPeriod, .zero), .hours(24)) + interval * retries
   }
 
-  package func sharesNetwork(with other: StackService) -> Bool {
-    spec.joinedNetworks.contains { own in
-      own.target != "host" && other.spec.joinedNetworks.contains { $0.target == own.target }
-    }
-  }
+  package func sharesNetwork(with other: StackService) -> Bool { spec.sharesNetwork(with: other.spec) }
 
   /// Returns the first pattern that matches an argument, the whole command, or a variable as `NAME=value`.
   func firstSetting(matching patterns: [String]) -> String? {

@@ -1,3 +1,4 @@
+import ServiceReading
 import Causes
 import EngineTypes
 import ImageCatalog
@@ -14,21 +15,13 @@ struct ProxyRoute {
   let isOnContainer: Bool
   let labels: Labels
 
-  var rule: String {
-    labels.first { $0.key.hasPrefix("traefik.http.routers.") && $0.key.hasSuffix(".rule") }?.value ?? ""
-  }
-  var portLabel: (key: String, value: String)? {
-    labels.first { $0.key.lowercased().hasSuffix(".loadbalancer.server.port") }
-  }
+  let router: TraefikRouter
   /// Whether a plain HTTP request to the proxy's first port takes this route.
   var isPlain: Bool {
     let entryPoints = labels.filter { $0.key.lowercased().hasSuffix(".entrypoints") }.map(\.value)
     return !labels.contains { $0.key.includes(".tls") } && entryPoints.allSatisfy(["web", "http"].contains)
-      && !rule.includes(anyOf: ["Regexp", "Header", "Method", "Query", "ClientIP", "!", "[hidden-"])
+      && !router.rule.includes(anyOf: ["Regexp", "Header", "Method", "Query", "ClientIP", "!", "[hidden-"])
   }
-
-  /// The first argument of a matcher of the rule, such as `Host`.
-  func argument(of matcher: String) -> String? { rule.suffix(after: matcher + "(`")?.prefix(before: "`") }
 }
 
 extension SwarmEvidence {
@@ -43,10 +36,12 @@ extension SwarmEvidence {
     return services.filter { $0.desiredCount > 0 }.compactMap { service in
       let proxy =
         proxies.first { $0.spec.joinedNetworks.contains { service.networkIDs.contains($0.target) } } ?? proxies[0]
-      let candidates = [(false, service.spec.annotations.labels), (true, service.container.labels)].map {
-        ProxyRoute(service: service, proxy: proxy, isOnContainer: $0, labels: $1)
-      }
-      return candidates.first { !$0.rule.isEmpty && $0.labels["traefik.enable"] != "false" }
+      let places = [(false, service.spec.annotations.labels), (true, service.container.labels)]
+      return places.flatMap { isOnContainer, labels in
+        TraefikRouter.all(in: labels).map {
+          ProxyRoute(service: service, proxy: proxy, isOnContainer: isOnContainer, labels: labels, router: $0)
+        }
+      }.first
     }
   }
 }
@@ -189,7 +184,7 @@ extension Diagnosis {
       let advice = "Name the port on which the program listens in the label \(key)."
       return known.first.map { service.remedy(.addLabel(key, "\($0)"), advice) } ?? .advice(advice)
     }
-    if let label = route.portLabel {
+    if let label = TraefikRouter.portLabels(in: route.labels).first {
       if let listening = service.listeningPorts, let port = UInt32(label.value), !listening.isEmpty,
         !listening.contains(port)
       {

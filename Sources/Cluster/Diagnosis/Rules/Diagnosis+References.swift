@@ -121,7 +121,7 @@ extension Diagnosis {
     text.split { !$0.isLetter && !$0.isNumber && !"-_.:".contains($0) }.compactMap { word in
       let parts = word.split(separator: ":")
       guard let host = parts.first.map(String.init), !client.answers(to: host),
-        !client.container.hosts.contains(where: { $0.hasSuffix(" " + host) })
+        !client.spec.hasExtraHost(host)
       else { return nil }
       let candidates = evidence.services.filter { $0.answers(to: host) }
       let near = candidates.filter { !sharedNetworks(of: client, and: $0).isEmpty }
@@ -270,10 +270,9 @@ extension ObservedService {
   }
 
   fileprivate func answers(to host: String) -> Bool {
-    let plain = host.hasPrefix("tasks.") ? String(host.dropFirst(6)) : host
     if IPv4Address(host) != nil {
       return virtualIPs.contains(host) || tasks.contains { $0.isRunning && $0.addresses.contains(host) }
     }
-    return ([name] + aliases).contains { $0.lowercased() == plain.lowercased() }
+    return spec.hostNames.contains(host.lowercased())
   }
 }

@@ -15,8 +15,8 @@ extension SwarmEvidence {
         port.mode == .host
         ? senders.first(where: hosts.contains) : senders.first { !hosts.contains($0) } ?? senders.first
       guard let sender, !hosts.isEmpty, port.protocol == .tcp, port.publishedPort > 0 else { return nil }
-      let header = route?.argument(of: "Host").map { ["-H", "Host: " + $0] } ?? []
-      let path = route?.argument(of: "PathPrefix") ?? route?.argument(of: "Path") ?? "/"
+      let header = route?.router.host.map { ["-H", "Host: " + $0] } ?? []
+      let path = route?.router.path ?? "/"
       return ObservedRequest(
         service: route?.service.name ?? server.name, proxy: route?.proxy.name, node: sender, port: port.publishedPort,
         command: ["curl", "-sSi", "-m", "5"] + header + ["http://127.0.0.1:\(port.publishedPort)\(path)"])

@@ -1,3 +1,4 @@
+import ServiceReading
 import EngineTypes
 import SimBase
 import SimSockets

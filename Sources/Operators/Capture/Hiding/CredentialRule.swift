@@ -2,7 +2,7 @@ import ServiceReading
 import SimBase
 
 /// Where a spec may hold a credential. Captures and plans both ask this rule. A capture then keeps what its allow lists
-/// know to be harmless, and a plan shows nothing of the value.
+/// know to be harmless, and a plan shows a value only if that is all of it.
 package enum CredentialRule {
   /// The keys below which any text may be a credential: those that a capture hides, and one that it leaves out.
   private static let sensitiveKeys: Set<String> =
@@ -16,6 +16,20 @@ package enum CredentialRule {
       return DriverOptionAllowList.keptPart(ofOption: parameter, value: value) != value
     }
     return keys.last == "Source" && mayBeCredential(mountSource: value)
+  }
+
+  /// Returns whether a capture would keep all of the value of a variable, a label or a driver's option.
+  package static func isPlainlyHarmless(_ value: String, named key: String, isOption: Bool = false) -> Bool {
+    if mayBeCredential(key: key) || SettingName(key).suggestsCredential { return false }
+    if isOption { return DriverOptionAllowList.keptPart(ofOption: key, value: value) == value }
+    let settings = SettingAllowList(addresses: ServiceAddressFinder(serviceSpecs: []))
+    return settings.keptPart(ofSetting: key, value: value) == value
+  }
+
+  /// Returns whether a capture would keep all of the value of a node's label that no placement rule uses.
+  package static func isPlainlyHarmless(_ value: String, asNodeLabel key: String) -> Bool {
+    let settings = SettingAllowList(addresses: ServiceAddressFinder(serviceSpecs: []))
+    return LabelAllowList(serviceSpecs: [], settings: settings).keptPart(ofNodeLabel: key, value: value) == value
   }
 
   /// Some volume plugins take their options, keys included, in the volume's name.

@@ -48,6 +48,7 @@ package struct DryRun {
     source = try readSource()
     services = source.swarm.services
     spec.captured = source.swarm
+    spec.showsHarmlessValues = line.showsHarmlessValues
     if line.isRollback, !source.hasPreviousSpecs {
       throw ExperimentError.cannotTell(
         "a capture's file has no earlier specs, so a rollback cannot be planned on it. Use --context NAME instead.")
@@ -97,7 +98,7 @@ package struct DryRun {
       let other = try ExperimentPlan(changed, input)
       return makeReport(of: try runSeeds(seeds, of: other, simulate: simulate), plan: other)
     }
-    let unknowns = report.dryRun.map(otherUnknowns) ?? []
+    let unknowns = report.dryRun.map { otherUnknowns(of: $0) + $0.unknownDependencies(in: plan.application) } ?? []
     let vouched = unknowns.map(\.key).filter { assumptions.covers($0) }
     report.dryRun?.assumedFacts = Set(vouched).union(survey?.vouchedKeys ?? []).sorted()
     report.add(unknowns.filter { !assumptions.covers($0.key) })
@@ -191,6 +192,7 @@ package struct DryRun {
     summary.copyDifferences = copyDifferences.map(mask.masking(_:))
     if !options.strict { summary.premises = summary.ordinaryChanges.filter { !assumptions.covers($0.key) } }
     summary.caveats = caveats(of: summary)
+    summary.standingCaveats = standingCaveats(of: summary)
     if let damage = source.swarm.damage { summary.warnings.append("Warning: \(damage).") }
     let results = runs.map { run in
       var result = SeedResult()
@@ -206,7 +208,24 @@ package struct DryRun {
   private func otherUnknowns(of summary: DryRunSummary) -> [UnknownFact] {
     let waiting = Set(summary.runs.flatMap(\.servicesWithOldPendingTasks)).sorted()
     return UnknownFact.gaps(of: source.swarm, in: summary) + waiting.map(UnknownFact.init(waitingTaskOf:))
-      + summary.unknownSettings + summary.unknownDependencies + (options.strict ? summary.ordinaryChanges : [])
+      + summary.unknownSettings + (options.strict ? summary.ordinaryChanges : [])
+  }
+
+  private func standingCaveats(of summary: DryRunSummary) -> [String] {
+    guard !summary.isLab, line.kind == .docker("stack deploy") else { return [] }
+    var lines: [String] = []
+    if source.registry == nil {
+      lines.append("whether an image's tag has moved, which would replace its tasks; --context asks the manager")
+    }
+    if docker?.serviceSpecs.count == 1, summary.manualChanges.isEmpty,
+      summary.objects.contains(where: { $0.action == .updated })
+    {
+      lines.append("whether the overwritten settings were made by hand; a stack of one service does not show that")
+    }
+    if let secrets = docker?.resentSecrets, !secrets.isEmpty {
+      lines.append("whether the content of secret \(secrets.englishList) has changed, which would fail the command")
+    }
+    return lines
   }
 
   private func caveats(of summary: DryRunSummary) -> [String] {
@@ -216,23 +235,12 @@ package struct DryRun {
       lines.append("what the command itself does to \(unstable.englishList), whose tasks were already changing")
     }
     if summary.isLab { return lines }
-    if line.kind == .docker("stack deploy"), source.registry == nil {
-      lines.append("whether an image's tag has moved, which would replace its tasks; --context asks the manager")
-    }
-    if line.kind == .docker("stack deploy"), docker?.serviceSpecs.count == 1, summary.manualChanges.isEmpty,
-      summary.objects.contains(where: { $0.action == .updated })
-    {
-      lines.append("whether the overwritten settings were made by hand; a stack of one service does not show that")
-    }
     let pinned = Set(source.swarm.images.filter { $0.digest != nil }.map(\.reference))
     let unresolved = (docker?.registryAnswers ?? [:]).filter { pinned.contains($0.key) && $0.value.status != 200 }
     if !unresolved.isEmpty {
       lines.append(
         "whether the registry will answer for \(unresolved.map(\.key).englishList). It did not now, so docker would drop "
           + "the digest; a private image needs --with-registry-auth")
-    }
-    if let secrets = docker?.resentSecrets, !secrets.isEmpty {
-      lines.append("whether the content of secret \(secrets.englishList) has changed, which would fail the command")
     }
     let moved = Set(summary.runs.flatMap(\.tasks).filter { $0.newNode != nil }.map(\.service))
     if summary.runs.flatMap(\.dataLeftBehind).contains(where: { $0.location != nil && moved.contains($0.service) }) {

@@ -25,6 +25,8 @@ package struct DryRunCommandLine: Sendable {
   package private(set) var hiddenValues: [String] = []
   package private(set) var readsStandardInput: Bool = false
   package private(set) var isRollback: Bool = false
+  /// False for a capture's file, whose plans may be shared as it is.
+  package let showsHarmlessValues: Bool
   /// The arguments of a docker command that are no options.
   private(set) var operands: [String] = []
   private(set) var shownWords: [String] = []
@@ -66,6 +68,7 @@ package struct DryRunCommandLine: Sendable {
 
   package init(_ words: [String]) throws(ExperimentError) {
     rest = words[...]
+    showsHarmlessValues = !words.contains { Self.optionName(in: $0) == "--from" }
     var first = try takeCommandWord()
     if first == "swarmlab" { first = try takeCommandWord() }
     if first == "docker" { first = try takeCommandWord() }
@@ -192,7 +195,7 @@ package struct DryRunCommandLine: Sendable {
       guard let text = value ?? (tail.isEmpty ? rest.popFirst() : String(tail)) else {
         throw .badInput("\(name) needs a value.")
       }
-      let masked = SecretMask.maskedValue(text, ofOption: option.name)
+      let masked = isShown(text, ofOption: option.name) ? nil : SecretMask.maskedValue(text, ofOption: option.name)
       if masked != nil { hiddenValues.append(text) }
       if option.name == "compose-file", text.split(separator: ",").contains("-") { readsStandardInput = true }
       shownWords += [name, masked ?? text.shellWord]
@@ -200,6 +203,14 @@ package struct DryRunCommandLine: Sendable {
     }
     if option.name == "rollback" { isRollback = (try? parseGoBool(value ?? "true")) == true }
     if option.name != "detach" { arguments.append("--" + option.name + (value.map { "=" + $0 } ?? "")) }
+  }
+
+  private func isShown(_ text: String, ofOption option: String) -> Bool {
+    guard showsHarmlessValues, let (key, value) = text.splitOnce("="), !value.isEmpty,
+      key.isAlphanumeric(allowing: "._-")
+    else { return false }
+    if kind == .docker("node update") { return CredentialRule.isPlainlyHarmless(value, asNodeLabel: key) }
+    return CredentialRule.isPlainlyHarmless(value, named: key, isOption: option.hasSuffix("opt"))
   }
 
   /// Takes the words after the image of `service create`.

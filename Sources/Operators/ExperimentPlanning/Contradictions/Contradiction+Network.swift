@@ -1,3 +1,4 @@
+import ServiceReading
 import Applications
 import Causes
 import SimBase
@@ -11,9 +12,9 @@ extension ExperimentPlan {
   /// Reports each host that a service's variables name, and that it cannot resolve.
   func unreachableHosts(of facts: CatalogedService) -> [Contradiction] {
     let caller = facts.service
-    let ownNames = caller.hostNames + caller.container.hosts.flatMap { $0.split(separator: " ").map(String.init) }
-    var seen = Set(ownNames + ["localhost"])
-    return caller.namedHosts.filter { seen.insert($0.host).inserted }.compactMap { variable, host in
+    var seen = Set(caller.hostNames + ["localhost"])
+    return caller.namedHosts.filter { seen.insert($0.host).inserted && !caller.spec.hasExtraHost($0.host) }.compactMap {
+      variable, host in
       let named = allServices.filter { $0.hostNames.contains(host) }
       if named.contains(where: caller.sharesNetwork) { return nil }
       guard let callee = named.first(where: { $0.stackName == caller.stackName }) else {
@@ -54,9 +55,7 @@ extension ExperimentPlan {
   /// Reports a route in the labels of a container that may run on another node than Traefik.
   func routeOnOtherNode(of facts: CatalogedService) -> [Contradiction] {
     let backend = facts.service
-    let rules = backend.container.labels.keys.filter {
-      $0.lowercased().matches(wildcard: "traefik.http.routers.*.rule")
-    }
+    let rules = TraefikRouter.all(in: backend.container.labels).map(\.label)
     guard let label = rules.first(where: { !backend.spec.annotations.labels.contains($0) }), mayReadContainerLabels
     else { return [] }
     let proxies = application.facts.values.filter(\.isTraefik).map(\.service)

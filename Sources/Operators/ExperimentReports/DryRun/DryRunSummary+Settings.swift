@@ -32,12 +32,16 @@ extension DryRunSummary {
   }
 
   /// An unknown fact for each service that loses one that it calls. No entry point may show that.
-  package var unknownDependencies: [UnknownFact] {
-    guard standsForRealSwarm else { return [] }
-    return (runs.first?.lostDependencies ?? []).map { lost in
+  package func unknownDependencies(in application: ApplicationDescription) -> [UnknownFact] {
+    let doubted = Set(doubts.filter { $0.question != nil }.map(\.objectName))
+    let calls = worstLosses.filter { $0.kind == .callFails && !application.ignored.contains($0.service) }
+    // The doubt about a changed name or network asks the same question.
+    return calls.filter { doubted.isDisjoint(with: [$0.service, $0.detail]) }.map { call in
+      let evidence = application[call.service].dependencies.first { $0.service == call.detail }?.evidence
       var fact = UnknownFact(
-        key: "without:\(lost.caller):\(lost.callee)",
-        subject: "\(lost.caller) works without \(lost.callee) (\(lost.evidence))", services: [lost.caller],
+        key: "without:\(call.service):\(call.detail)",
+        subject: "\(call.service) works without \(call.detail) (\(evidence ?? "a variable names it"))",
+        services: [call.service],
         ifSo: "the plan below holds", ifNot: "its work fails, although its tasks may keep running", check: "")
       fact.checkPlace = "it on a test swarm"
       return fact
@@ -60,9 +64,9 @@ extension DryRunSummary {
 
   /// Says what the outcome takes for granted, and what happens otherwise.
   var premiseLines: [String] {
-    if commandError != nil || runs.contains(where: { !$0.problems.isEmpty }) { return [] }
+    if commandError != nil || !harmLines.isEmpty { return [] }
     let byService = SortedMap(Dictionary(grouping: premises) { $0.services[0] }.map { ($0.key, $0.value) })
-    if byService.count > 3 {
+    if byService.count > 1 {
       return ["This holds if the real programs of \(byService.keys.englishList) work with their changes."]
     }
     return byService.map { service, facts in

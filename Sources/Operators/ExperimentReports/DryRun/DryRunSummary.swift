@@ -32,6 +32,8 @@ package struct DryRunSummary {
   package var assumedFacts: [String] = []
   /// What else the plan cannot know about this command.
   package var caveats: [String] = []
+  /// What no plan of this stack's deployment can know.
+  package var standingCaveats: [String] = []
   /// What the copies could not take over from the capture.
   package var copyDifferences: [String] = []
 
@@ -56,9 +58,18 @@ package struct DryRunSummary {
   package var changesNothing: Bool { runs.allSatisfy { $0.objects.isEmpty && $0.tasks.isEmpty && $0.problems.isEmpty } }
   private var problems: [String] { lines({ $0.problems.map(\.evidence) }, text: { $0 }).sorted() }
 
-  /// What the command makes worse, the worst first.
+  /// What the command makes worse in any run, the worst first.
+  var worstLosses: [Loss] { HarmRecord(results.flatMap(\.newLosses)).losses }
+
+  private var toleranceLines: [String] {
+    Self.tally(results.map { $0.newLosses.filter(\.kind.isOfTolerance) }).map {
+      $0.value.text + Self.chanceNote($0.runs, of: runs.count)
+    }
+  }
+
+  /// The lasting harm that the command does, the worst first.
   var harmLines: [String] {
-    Self.tally(results.map { $0.descriptions(of: $0.newLosses) }).map {
+    Self.tally(results.map { $0.descriptions(of: $0.lastingLosses) }).map {
       $0.value + Self.chanceNote($0.runs, of: runs.count)
     }
   }
@@ -146,14 +157,29 @@ package struct DryRunSummary {
 
   private var allIgnoredSettings: [String] { ignoredSettings + objects.flatMap(\.ignoredVolumeSettings) }
 
-  var lists: [(title: String, lines: [String])] {
-    [
+  /// With `isBrief`, it leaves out the images that exist, and the tasks that the specs already show to be replaced.
+  func lists(isBrief: Bool) -> [(title: String, lines: [String])] {
+    let shownImages = images.filter { !isBrief || $0.status != .exists }
+    let isPlainUpdate =
+      runs.flatMap(\.tasks).allSatisfy { $0.kind == .replaced && $0.reason.isEmpty } && harmLines.isEmpty
+    return [
       ("Docker ignores", allIgnoredSettings),
       ("Probably changed by hand, and undone by the file", manualChanges.map(\.text)),
-      ("Less fault tolerance", lines(\.toleranceLosses, text: { $0 })),
-      ("New images", images.map(\.text)), ("Tasks", taskGroups.map(\.text)),
+      ("Less fault tolerance", toleranceLines), ("New images", shownImages.map(\.text)),
+      ("Tasks", isBrief && isPlainUpdate ? [] : taskGroups.map(\.text)),
       ("Data left behind", lines(\.dataLeftBehind, text: \.text).sorted()), ("Vouched for", assumedFacts),
     ]
+  }
+
+  private func json(of losses: (ScenarioResult) -> [Loss]) -> JSON {
+    let byRun = results.map(losses)
+    let entries = HarmRecord(byRun.flatMap(\.self)).losses.map { loss -> JSON in
+      [
+        "kind": .string(loss.kind.rawValue), "service": .string(loss.service), "text": .string(loss.text),
+        "runs": .int(Int64(byRun.count { $0.contains(where: loss.isLike) })),
+      ]
+    }
+    return .array(entries)
   }
 
   package var json: JSON {
@@ -164,12 +190,6 @@ package struct DryRunSummary {
         "certain": .bool(count == runs.count),
       ]
     }
-    let worse = Self.tally(results.map(\.newLosses)).map { loss, count -> JSON in
-      [
-        "kind": .string(loss.kind.rawValue), "service": .string(loss.service), "text": .string(loss.text),
-        "runs": .int(Int64(count)),
-      ]
-    }
     var causes: [JSON] = []
     for cause in runs.flatMap(\.problems).map(\.json) where !causes.contains(cause) { causes.append(cause) }
     return [
@@ -177,12 +197,13 @@ package struct DryRunSummary {
       "changesNothing": runs.isEmpty ? .null : .bool(changesNothing), "problems": .stringArray(problems),
       "specs": specListing.json, "manualChanges": .array(manualChanges.map(\.json)),
       "newImages": .array(images.map(\.json)), "tasks": .array(taskGroups.map(\.json)), "dataLeftBehind": .array(data),
-      "durationSeconds": duration?.json ?? .null, "caveats": .stringArray(caveats + minorSettingLines(except: [])),
-      "causes": .array(causes), "worse": .array(worse),
+      "durationSeconds": duration?.json ?? .null,
+      "caveats": .stringArray(caveats + standingCaveats + minorSettingLines(except: [])),
+      "causes": .array(causes), "worse": json(of: \.newLosses), "better": json(of: \.endedLosses),
       "unknowns": .array(unknowns.map(\.json)), "premises": .array(premises.map(\.json)),
       "vouchedFor": .stringArray(assumedFacts),
       "sourceNotes": .stringArray(sourceNotes), "ignored": .stringArray(allIgnoredSettings),
-      "faultTolerance": .stringArray(lines(\.toleranceLosses, text: { $0 })),
+      "faultTolerance": .stringArray(toleranceLines),
       "alreadyFailing": .stringArray(Set(runs.flatMap(\.lastingFailures.keys)).sorted()),
     ]
   }

@@ -6,14 +6,31 @@ import World
 
 /// The parts of a report that only a dry run has. Such a report has one scenario.
 extension ExperimentReport {
-  func lists(of dryRun: DryRunSummary) -> [(title: String, lines: [String])] {
+  /// With `isBrief`, what is true of most plans is left to `closingLines`.
+  func lists(of dryRun: DryRunSummary, isBrief: Bool) -> [(title: String, lines: [String])] {
     if dryRun.runs.isEmpty { return [] }
-    return (dryRun.lists + [("Outages", outageLines), ("Not known", dryRun.minorUnknownLines)]).filter {
+    let outages = outageLines + (isBrief ? [] : unaffectedLines)
+    let unknown = dryRun.minorUnknownLines + (isBrief ? [] : dryRun.standingCaveats)
+    return (dryRun.lists(isBrief: isBrief) + [("Outages", outages), ("Not known", unknown)]).filter {
       !$0.lines.isEmpty
     }
   }
 
-  /// A line for each entry point and service that is down at some time, and one for the other entry points.
+  /// The lines above a summary's verdict: which entry points are unharmed, and what every plan lacks.
+  func closingLines(of dryRun: DryRunSummary) -> [String] {
+    let isTimed = !dryRun.isLab && dryRun.runs.contains { !$0.tasks.isEmpty }
+    let limits = "No real program ran, so times are estimates. --format table lists what no plan can know."
+    return (outageLines.isEmpty ? unaffectedLines.map { "Measured: \($0)." } : [])
+      + (isTimed || !dryRun.standingCaveats.isEmpty ? [limits] : [])
+  }
+
+  private var unaffectedLines: [String] {
+    let names = sections[0].ports.filter { $0.lost.max == 0 }.map(\.name)
+    return names.isEmpty
+      ? [] : ["no \(closedHostPortLines.isEmpty ? "" : "other ")request is lost at \(names.englishList)"]
+  }
+
+  /// A line for each entry point and service that is down at some time.
   private var outageLines: [String] {
     let section = sections[0]
     let affected = (section.ports + section.services).compactMap { row -> String? in
@@ -32,10 +49,7 @@ extension ExperimentReport {
       let lost = row.isPort ? ", at most \(Int(row.lost.max)) at \(section.plan.spec.rate) a second" : ""
       return "\(subject) for \(Percentiles(measures.map(\.outages.length.inSeconds)).rangeText) s\(lost)\(chance)"
     }
-    let unaffected = section.ports.filter { $0.lost.max == 0 }.map(\.name)
-    let closed = closedHostPortLines
-    let rest = "no \(closed.isEmpty ? "" : "other ")request is lost at \(unaffected.englishList)"
-    return affected + closed + (unaffected.isEmpty ? [] : [rest])
+    return affected + closedHostPortLines
   }
 
   /// A line for each host-mode port that some node no longer serves. The probes do not see that, as they use one node.

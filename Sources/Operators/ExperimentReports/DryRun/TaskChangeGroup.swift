@@ -47,6 +47,7 @@ struct TaskChangeGroup {
       let (all, isCertain) = values(property)
       if all.isEmpty { return "" }
       if isCertain { return " \(preposition) \(all.englishList)" }
+      if all.count > 3 { return " \(preposition) nodes that chance decides" }
       let isOneNode = affectedRuns.allSatisfy { Set($0.map(property)).count == 1 }
       return " \(preposition) \(isOneNode ? "one" : "some") of \(all.englishList) (by chance)"
     }

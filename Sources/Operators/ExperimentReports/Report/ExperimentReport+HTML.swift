@@ -26,7 +26,7 @@ extension ExperimentReport {
       return Self.htmlParagraphs([plan.spec.variant])
         + ApplicationDiagram(of: plan, probeNames: probed, findings: own).svg
     }
-    let lists: String = extraLists.map { Self.htmlListSection(title: $0.title, items: $0.lines) }.joined()
+    let lists: String = extraLists().map { Self.htmlListSection(title: $0.title, items: $0.lines) }.joined()
     let opening = openingSentences.map { line -> String in
       guard dryRun != nil, let (text, command) = Self.splitStep(line) else { return Self.htmlParagraphs([line]) }
       return "<p class=\"follow-up\">\(text.markupEscaped)<code>\(command.markupEscaped)</code></p>"

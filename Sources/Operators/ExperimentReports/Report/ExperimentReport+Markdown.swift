@@ -22,7 +22,7 @@ extension ExperimentReport {
       let isCode = !command.isEmpty && !command.contains("`")
       return "  " + markdownList([isCode ? "\(text)`\(command)`" : line])
     }
-    let lists: [String] = extraLists.map { "### \($0.title)\n\n" + markdownList($0.lines) }
+    let lists: [String] = extraLists().map { "### \($0.title)\n\n" + markdownList($0.lines) }
     let blocks: [String] = [
       "## " + verdictLine.markdownEscaped, dryRun == nil ? "" : headline.markdownEscaped,
       opening.joined(separator: "\n"), dryRun?.specListing.markdown ?? "", lists.joined(separator: "\n\n"),

@@ -159,13 +159,14 @@ extension ExperimentReport {
       let more = items.count > limit ? ["and \(items.count - limit) more in --format table"] : []
       return items.isEmpty ? [] : wrapLines("\(title): " + (items.prefix(limit) + more).joined(separator: "; ") + ".")
     }
-    let lists = extraLists.map { [$0.title + ":"] + $0.lines.flatMap { wrapLines($0, firstIndent: "- ") } }
+    let lists = extraLists(isBrief: true).map {
+      [$0.title + ":"] + $0.lines.flatMap { wrapLines($0, firstIndent: "- ") }
+    }
     if let dryRun {
-      let told = Set(sections[0].runs.flatMap { $0.descriptions(of: $0.newLosses) })
+      let told = Set(sections[0].runs.flatMap { $0.descriptions(of: $0.lastingLosses) })
       let reasons = dryRun.commandError == nil ? conclusion.reasons.filter { !told.contains(where: $0.hasPrefix) } : []
-      let isTimed = !dryRun.isLab && dryRun.runs.contains { !$0.tasks.isEmpty }
       var footer = titledParagraph("The copy differs", items: dryRun.copyDifferences, maxItems: 3)
-      footer += titledParagraph("Not measured", items: unmeasured) + (isTimed ? wrapLines(imageAdvice) : [])
+      footer += titledParagraph("Not measured", items: unmeasured) + closingLines(of: dryRun).flatMap { wrapLines($0) }
       footer += [verdictLine] + reasons.flatMap { wrapLines($0, firstIndent: "- ") }
       let opening = ([headline] + dryRun.overview).flatMap { text in
         Self.splitStep(text) == nil ? wrapLines(text) : ["  " + text]

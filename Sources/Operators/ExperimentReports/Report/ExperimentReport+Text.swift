@@ -53,7 +53,7 @@ extension ExperimentReport {
       let lines = table.map { zip($0, widths).map { $0.padded(to: $1) }.joined(separator: "   ").trimmed() }
       parts += [(lines + [Self.tableNote]).joined(separator: "\n"), findingsText]
     }
-    for list in extraLists { parts += formatList(title: list.title, lines: list.lines) }
+    for list in extraLists() { parts += formatList(title: list.title, lines: list.lines) }
     parts +=
       formatList(title: "Assumed", lines: assumptions)
       + formatList(title: "Images", lines: imageLines + [imageAdvice])

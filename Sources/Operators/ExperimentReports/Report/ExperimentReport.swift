@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import ExperimentPlanning
@@ -211,8 +212,9 @@ package struct ExperimentReport {
   }
 
   /// The titled lists that only some kinds of report have.
-  var extraLists: [(title: String, lines: [String])] {
-    let own = dryRun.map(lists(of:)) ?? (realPrograms?.sections ?? []).map { ($0.title, $0.lines) }
+  func extraLists(isBrief: Bool = false) -> [(title: String, lines: [String])] {
+    let own =
+      dryRun.map { lists(of: $0, isBrief: isBrief) } ?? (realPrograms?.sections ?? []).map { ($0.title, $0.lines) }
     let warnings = [
       ("Also new or worse", Array(comparison?.regressions.map(\.text).dropFirst(Self.openingLimit) ?? [])),
       ("Better than the baseline", comparison?.improvements ?? []),
@@ -330,27 +332,19 @@ extension ExperimentReport.ScenarioSection {
       undecided = "the fault hit nothing: no message, packet or pull met it"
     }
     let criticalPorts = ports.filter { plan.probesByName[$0.name].map(plan.isCritical) ?? true }
-    let criticalServices = services.filter { plan.application[$0.name].isCritical }
     let thresholds = plan.spec.thresholds(for: scenario)
     let missingCoverage =
       runs.isEmpty || thresholds.isEmpty
       ? nil
       : Self.inconclusiveVerdictReason(
         plan, runs: runs, isMeasured: !criticalPorts.isEmpty || thresholds.maxOutage != nil)
-    var breaches = (criticalPorts + criticalServices).flatMap { row -> [(text: String, seed: UInt64)] in
-      let found = row.samples.sorted {
-        scenario.outageComparedWithThreshold(of: $0.measure) > scenario.outageComparedWithThreshold(of: $1.measure)
-      }
-      .lazy.map {
-        seed, measure in
-        thresholds.describeExceededThresholds(
-          outage: scenario.outageComparedWithThreshold(of: measure), hasEnded: !measure.endsInOutage,
-          lostRequests: measure.lost,
-          totalRequests: measure.requests
-        )
-        .map { (text: "\(row.name): \($0)", seed: seed) }
-      }
-      return found.first { !$0.isEmpty } ?? []
+    let exceeding = runs.flatMap { run in
+      run.newLosses.map { (loss: $0, lines: run.exceededThresholds(by: $0, in: scenario, of: plan), seed: run.seed) }
+    }.filter { !$0.lines.isEmpty }
+    let worst = HarmRecord(exceeding.map(\.loss)).losses.compactMap { loss in exceeding.first { $0.loss == loss } }
+    // Entry points come first, as users meet them.
+    var breaches = worst.sorted { $0.loss.kind.rank > $1.loss.kind.rank }.flatMap { breach in
+      breach.lines.map { (text: $0, seed: breach.seed) }
     }
     for run in runs {
       let losses = plan.spec.hasThresholds ? run.intolerableLosses(in: plan, isDryRun: scenario.isDryRun) : []

@@ -43,7 +43,7 @@ package struct ExperimentFinding: Sendable, Archivable {
 
 extension Cause {
   package func explains(_ loss: Loss) -> Bool {
-    let explaining: Kind =
+    let explaining: Kind? =
       switch loss.kind {
       case .dataLost: .emptyVolume
       case .twoWriters, .dataSplit: .severalWriters
@@ -52,6 +52,8 @@ extension Cause {
       case .tasksFail: .tasksFail
       case .updatePaused, .updateRolledBack: .updateFailed
       case .updateEndless: .updateStuck
+      case .callsRefused: .earlyTraffic
+      case .callFails, .outage, .requestsLost, .lessRecovery, .lessTolerance: nil
       }
     return subject.service == loss.service && (kind == explaining || kind == .emptyVolume && loss.kind == .dataSplit)
   }

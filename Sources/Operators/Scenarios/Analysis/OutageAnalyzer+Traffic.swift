@@ -1,3 +1,4 @@
+import ServiceReading
 import Harm
 import Applications
 import Causes
@@ -50,7 +51,7 @@ extension OutageAnalyzer {
     guard let entry = stackEntry(of: service), entry.container.healthcheck == nil,
       !plan.application[service.name].role.isStore
     else { return Remedy() }
-    let routed = entry.labels.first { $0.key.hasSuffix(".loadbalancer.server.port") }?.value
+    let routed = TraefikRouter.portLabels(in: entry.spec.annotations.labels).first?.value
     let port = routed ?? String(entry.ports.first?.targetPort ?? 80)
     let startPeriod = max(.seconds(30), plan.startupDuration(of: service.name) * 2)
     let check = ServiceChange.healthCheck(

@@ -30,7 +30,8 @@ package struct ObjectChange: Sendable, Hashable {
   package static let imageLabel: String = "com.docker.stack.image"
 
   /// Compares the specs of two stores, as `swarmlab diff` does.
-  package static func changes(from before: Store, to after: Store) -> [ObjectChange] {
+  package static func changes(from before: Store, to after: Store, showsHarmlessValues: Bool = false) -> [ObjectChange]
+  {
     let old = exportedObjects(in: before)
     let new = exportedObjects(in: after)
     let names = old.merging(new) { $1 }.mapValues { $0["name"].string ?? "" }
@@ -45,6 +46,10 @@ package struct ObjectChange: Sendable, Hashable {
       let reader = SpecSettingReader { path in
         let label = "labels." + path.trimmingPrefix("Spec.Labels.")
         return kind == "node" && placementRules.contains { $0.includes(label) }
+      } showsEntry: { key, value, isOption in
+        guard showsHarmlessValues else { return false }
+        if kind == "node" { return CredentialRule.isPlainlyHarmless(value, asNodeLabel: key) }
+        return CredentialRule.isPlainlyHarmless(value, named: key, isOption: isOption)
       }
       let specs = [old[id]?["fields"] ?? .null, newFields].map {
         SpecDifference.replacingIDs(in: $0["Spec"], by: names)

@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import ExperimentPlanning
@@ -13,9 +14,6 @@ package struct SwarmChanges: Sendable {
   package var commandError: String?
   package var objects: [ObjectChange] = []
   package var doubts: [SettingDoubt] = []
-  package var lostDependencies: [LostDependency] = []
-  /// The failures that the swarm no longer survives.
-  package var toleranceLosses: [String] = []
   package var tasks: [TaskChange] = []
   package var dataLeftBehind: [DataLeftBehind] = []
   /// The reasons why the swarm does not reach the state that it was given, by the name of their service.
@@ -89,19 +87,24 @@ struct SwarmChangeTracker {
     }
   }
 
+  /// Returns the calls and the tolerance of faults that the command has taken away.
+  func losses(in application: ApplicationDescription, hasQuorum: Bool) -> [Loss] {
+    BrokenCalls(before: before, after: afterCommand).losses { application[$0].dependencies.map(\.service) }
+      + (hasQuorum ? ToleranceLoss(before: before, after: latest).losses : [])
+  }
+
   func changes(of plan: ExperimentPlan, from steady: SteadyState, hasQuorum: Bool, lostNodes: Set<String>)
     -> SwarmChanges
   {
     let application = plan.application
     let capturedKinds = plan.restore?.failureKinds ?? [:]
     var changes = SwarmChanges(commandError: commandError)
-    changes.objects = ObjectChange.changes(from: before, to: afterCommand)
+    changes.objects = ObjectChange.changes(
+      from: before, to: afterCommand, showsHarmlessValues: plan.spec.showsHarmlessValues)
     let review = SettingReview(
       before: before, after: afterCommand, application: application, restore: plan.restore,
       wasServing: steady.replicas.contains)
     changes.doubts = changes.objects.flatMap(review.doubts(about:))
-    changes.lostDependencies = LostDependency.find(before: before, after: afterCommand, application: application)
-    if hasQuorum { changes.toleranceLosses = ToleranceLoss(before: before, after: latest).lines }
     if !hasQuorum {
       let evidence = "The swarm loses its quorum: no task is replaced, and no command works"
       changes.problems.append(Cause(.lostQuorum, of: .swarm, evidence: evidence))

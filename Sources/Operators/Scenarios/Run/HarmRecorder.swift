@@ -33,7 +33,7 @@ struct HarmRecorder {
       ledgerOfTasks = DataLedger(holders: start.runningContainers, dataUse: application.dataUse)
       ledgerOfTasks.observe(start.runningContainers)
     }
-    if isDryRun { before = HarmRecord(from: start, to: start, data: ledger.losses) }
+    if isDryRun { before = HarmRecord(from: start, to: start, observed: ledger.losses) }
   }
 
   var ledger: DataLedger { watcher?.ledger ?? ledgerOfTasks }
@@ -42,14 +42,22 @@ struct HarmRecorder {
     if watcher != nil { backend.readWorld { watcher?.observe($0) } }
   }
 
-  /// `end` is nil if the swarm has no leader.
-  mutating func finish(at end: SwarmStateSnapshot?, services: [ScenarioResult.AvailabilityMeasurement]) -> HarmRecord {
+  /// A line for the report about what this backend does not show.
+  var blindSpots: [String] {
+    guard watcher == nil, application.services.contains(where: { $0.value.state == .data }) else { return [] }
+    return ["a second writer during a fault is not seen, as real engines show their tasks only before and after it"]
+  }
+
+  /// `end` is nil if the swarm has no leader. `measured` are the losses of requests, calls and tolerance.
+  mutating func finish(
+    at end: SwarmStateSnapshot?, services: [ScenarioResult.AvailabilityMeasurement], measured: [Loss]
+  ) -> HarmRecord {
     if watcher == nil, let end, application.services.contains(where: { $0.value.state == .data }) {
       ledgerOfTasks.observe(end.runningContainers)
     }
     let ofSingleStores = ledger.losses.filter { application[$0.service].members.isEmpty }
     let ofClusters = services.filter(hasClusterLostData).map { Loss(.dataLost, of: $0.name) }
-    return HarmRecord(from: start, to: end, data: ofSingleStores + ofClusters)
+    return HarmRecord(from: start, to: end, observed: ofSingleStores + ofClusters + measured)
   }
 
   /// If a clustered store has kept its quorum, its new members are assumed to have received a copy of the data.

@@ -99,7 +99,10 @@ final class ScenarioExecutor {
     let after = try finalSnapshot()
     result.markAffectedServicesAndPorts(of: plan, faultAffectsAll: !impact.events.isDisjoint(with: [.update, .other]))
     result.earlierHarm = recorder.before
-    result.harm = recorder.finish(at: after, services: result.services)
+    let changed = tracker?.losses(in: plan.application, hasQuorum: after != nil) ?? []
+    result.harm = recorder.finish(
+      at: after, services: result.services, measured: monitor.timedLosses(in: result, of: scenario) + changed)
+    result.gaps += recorder.blindSpots
     for (index, service) in result.services.enumerated() {
       result.services[index].lostData = result.harm.contains(.dataLost, of: service.name)
     }

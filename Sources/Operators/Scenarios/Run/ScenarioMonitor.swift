@@ -181,6 +181,21 @@ final class ScenarioMonitor {
 
   func stopProbes() { for sender in senders { sender?.running.stop() } }
 
+  /// Returns the requests and calls that the measurements show to be lost.
+  func timedLosses(in result: ScenarioResult, of scenario: FaultScenario) -> [Loss] {
+    func length(of measure: ScenarioResult.AvailabilityMeasurement) -> Duration? {
+      measure.endsInOutage ? nil : scenario.outageComparedWithThreshold(of: measure)
+    }
+    let ofPorts = result.ports.filter { $0.lost > 0 }.map {
+      Loss(.requestsLost, of: $0.service, detail: $0.name, count: $0.lost, length: length(of: $0))
+    }
+    let ofServices = services.filter { !$0.outages.isEmpty }.map { Loss(.outage, of: $0.name, length: length(of: $0)) }
+    let ofCalls = zip(names, notListeningTimes).compactMap { name, periods in
+      periods.map { $0.end - $0.start }.max().map { Loss(.callsRefused, of: name, length: $0) }
+    }
+    return ofPorts + ofServices + ofCalls
+  }
+
   /// Waits for the requests in flight, and returns the measurements.
   func finishMeasurements() throws(ExperimentError) -> ScenarioResult {
     recordPeriodsUntilLastSample()

@@ -1,5 +1,5 @@
-import Causes
 import Applications
+import Causes
 import ExperimentPlanning
 import Harm
 import ImageCatalog
@@ -11,7 +11,18 @@ extension ScenarioResult {
     harm.worse(than: earlierHarm).filter { changes?.lastingFailures.contains($0.service) != true }
   }
 
-  /// Returns a line for each loss of data, and one for each service's other losses, in the words of a known cause if any.
+  /// What was lost before a dry run's command, and no longer is. Without a quorum, that is not known.
+  package var endedLosses: [Loss] { harm.contains(.quorumLost, of: "") ? [] : earlierHarm.worse(than: harm) }
+
+  /// Those of `newLosses` that users still feel when the run is over. Each is told once.
+  package var lastingLosses: [Loss] {
+    let lasting = newLosses.filter { $0.length == nil && !$0.kind.isOfTolerance && $0.kind != .callFails }
+    return lasting.filter { loss in
+      !loss.kind.isTimed || lasting.first { $0.service == loss.service } == loss
+    }
+  }
+
+  /// Returns a line for each loss. A known cause takes the place of a service's losses of tasks.
   package func descriptions(of losses: [Loss]) -> [String] {
     var lines: [String] = []
     for loss in losses {
@@ -37,8 +48,25 @@ extension ScenarioResult {
       // That any other program is a single writer is only guessed from its volume.
       case .twoWriters, .dataSplit: description?.role.isStore != false
       case .quorumLost, .serviceDown, .tasksFail, .updateRolledBack: isDryRun
-      case .replicasMissing: false
+      case .callFails, .outage, .requestsLost, .replicasMissing, .callsRefused, .lessRecovery, .lessTolerance: false
       }
     }
+  }
+
+  /// Returns a line for each threshold that a loss of this run exceeds.
+  package func exceededThresholds(by loss: Loss, in scenario: FaultScenario, of plan: ExperimentPlan) -> [String] {
+    guard loss.kind == .outage || loss.kind == .requestsLost, plan.concernsUsers(loss) else { return [] }
+    let port = ports.first { $0.name == loss.detail }
+    let exceeded = plan.spec.thresholds(for: scenario).describeExceededThresholds(
+      outage: loss.length ?? window, hasEnded: loss.length != nil, lostRequests: port?.lost ?? 0,
+      totalRequests: port?.requests ?? 0)
+    return exceeded.map { "\(port?.name ?? loss.service): \($0)" }
+  }
+}
+
+extension ExperimentPlan {
+  /// Returns whether users depend on the entry point or the service that has a loss.
+  package func concernsUsers(_ loss: Loss) -> Bool {
+    probesByName[loss.detail].map(isCritical) ?? application[loss.service].isCritical
   }
 }

@@ -43,7 +43,7 @@ struct SettingReview {
     let objectName = isService ? object.name : object.title
     let others = after.services.values.map(\.value.spec.value).filter { $0.name != object.name }
     let sharedNetworks = networkNames(of: others)
-    let hostNames = others.flatMap { [$0.name] + $0.joinedNetworks.flatMap(\.aliases) }
+    let hostNames = others.flatMap(\.hostNames)
     return object.settings.compactMap { change in
       guard case .byRule(let rule) = change.setting.judgement else { return nil }
       let judge = SettingJudge(

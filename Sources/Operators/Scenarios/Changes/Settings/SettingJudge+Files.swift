@@ -60,7 +60,7 @@ extension SettingJudge {
     }
     let known = NamedAddress.all(in: configText(oldName))
     for call in NamedAddress.all(in: configText(newName))
-    where otherHostNames.contains(String(call.host.trimmingPrefix("tasks."))) {
+    where otherHostNames.contains(call.host) {
       guard let port = call.port, !known.contains(call), known.contains(where: { $0.host == call.host }) else {
         continue
       }

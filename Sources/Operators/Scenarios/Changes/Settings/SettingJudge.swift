@@ -175,7 +175,7 @@ struct SettingJudge {
     let test = container.healthcheck?.test ?? []
     if test == ["NONE"] || [["true"], ["exit 0"]].contains(Array(test.dropFirst())) { return .known }
     if isRemoved { return .minor }
-    return deciding("passes its new health check", check: "docker exec \(runningContainer) THE-NEW-CHECK")
+    return deciding("passes its new health check")
   }
 
   private func judgeHealthTiming() -> Outcome {

@@ -42,6 +42,8 @@ struct SpecSetting: Sendable, Hashable {
 struct SpecSettingReader {
   /// Returns whether the value at a path is harmless, although its place may hold a credential.
   var isHarmless: (_ path: String) -> Bool = { _ in false }
+  /// Returns whether to show the value of a variable, a label or an option.
+  var showsEntry: (_ key: String, _ value: String, _ isOption: Bool) -> Bool = { _, _, _ in false }
 
   /// Returns the settings that differ from their defaults. `spec` has names in place of IDs.
   func settings(of spec: JSON, kind: String) -> [SpecSetting] {
@@ -56,9 +58,11 @@ struct SpecSettingReader {
     let name = namePrefix + field.name
     func setting(_ raw: String, unit: SpecField.Unit = .plain, key: String? = nil) -> SpecSetting {
       let suffix = key.map { "." + $0 } ?? ""
+      let plain = String(raw.trimmingPrefix("\(key ?? "")="))
+      let isShown = key.map { !plain.isEmpty && showsEntry($0, plain, path.hasSuffix("Options")) } ?? false
       return SpecSetting(
         id: namePrefix + path + suffix, name: name + suffix, path: path + suffix, judgement: field.judgement, raw: raw,
-        text: text(of: raw, unit: unit, path: path + suffix), key: key ?? "")
+        text: isShown ? plain : text(of: raw, unit: unit, path: path + suffix), key: key ?? "")
     }
     /// Makes the IDs of a list's elements unique, and adds the list's order.
     func list(_ elements: [SpecSetting]) -> [SpecSetting] {

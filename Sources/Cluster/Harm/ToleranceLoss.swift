@@ -1,15 +1,30 @@
-import Applications
 import SimBase
 import SwarmManager
 import SwarmModel
 import SwarmStore
 
 /// Finds the failures that a swarm would have survived before a command, and no longer does.
-struct ToleranceLoss {
-  let before: Store
-  let after: Store
+package struct ToleranceLoss {
+  private let before: Store
+  private let after: Store
 
-  var lines: [String] { managerLines + after.services.values.map(\.value).compactMap(line(of:)).sorted() }
+  package init(before: Store, after: Store) {
+    self.before = before
+    self.after = after
+  }
+
+  package var losses: [Loss] {
+    let services = after.services.values.map(\.value).filter { !$0.spec.value.mode.isJob }
+    let ofServices = services.flatMap { service -> [Loss] in
+      guard let earlier = before.services[service.id]?.value.spec.value else { return [] }
+      let limit = Self.newLimitOfRecovery(from: earlier, to: service.spec.value)
+      return [
+        limit.map { Loss(.lessRecovery, of: service.name, detail: "\(service.name) \($0)") },
+        line(of: service, after: earlier).map { Loss(.lessTolerance, of: service.name, detail: $0) },
+      ].compactMap(\.self)
+    }
+    return managerLines.map { Loss(.lessTolerance, detail: $0) } + ofServices
+  }
 
   private var managerLines: [String] {
     let old = ManagerCount(of: before)
@@ -28,15 +43,20 @@ struct ToleranceLoss {
     return lines
   }
 
-  private func line(of service: Service) -> String? {
+  private static func newLimitOfRecovery(from old: ServiceSpec, to new: ServiceSpec) -> String? {
+    func isNew(_ holds: (ServiceSpec) -> Bool) -> Bool { holds(new) && !holds(old) }
+    if isNew({ $0.update?.failureAction == .continue }) { return "now lets a failing update replace every task" }
+    if old.task.restart?.condition == RestartCondition.none { return nil }
+    if new.task.restart?.condition == RestartCondition.none { return "no longer replaces a task that ends" }
+    // With a window, Swarm forgets earlier restarts, and gives up only on a crash loop.
+    let countsAllRestarts = isNew { $0.task.restart?.maxAttempts ?? 0 > 0 && $0.task.restart?.window ?? .zero == .zero }
+    return countsAllRestarts ? "now stays down after repeated failures, however far apart they are" : nil
+  }
+
+  private func line(of service: Service, after earlier: ServiceSpec) -> String? {
     let spec = service.spec.value
-    guard let earlier = before.services[service.id]?.value.spec.value, !spec.mode.isJob else { return nil }
     let nodes = runningNodes(of: service.id, in: after)
-    guard let node = nodes.first.flatMap({ after.nodes[$0]?.value.hostname }) else { return nil }
-    if spec.task.restart?.condition == RestartCondition.none, earlier.task.restart?.condition != RestartCondition.none {
-      return "\(service.name) no longer replaces a task that ends"
-    }
-    if nodes.count > 1 { return nil }
+    guard nodes.count == 1, let node = nodes.first.flatMap({ after.nodes[$0]?.value.hostname }) else { return nil }
     if !spec.mode.isGlobal, eligibleNodeCount(for: spec, in: after) == 1,
       eligibleNodeCount(for: earlier, in: before) > 1
     {
