@@ -13,6 +13,7 @@ import SimBase
 /// `scripts/registry` checks the declarations here against libcurl's headers.
 package final class LibCurl {
   private enum Constant {
+    static let CURLOPT_NOBODY: Int32 = 44
     static let CURLOPT_NOSIGNAL: Int32 = 99
     static let CURLOPT_CONNECTTIMEOUT: Int32 = 78
     static let CURLOPT_TIMEOUT_MS: Int32 = 155
@@ -109,6 +110,7 @@ package final class LibCurl {
 
   private func configure(for request: RegistryHTTPRequest) {
     set(Constant.CURLOPT_URL, text: request.url.text)
+    if request.isHead { set(Constant.CURLOPT_NOBODY, number: 1) }
     set(Constant.CURLOPT_NOSIGNAL, number: 1)
     set(Constant.CURLOPT_CONNECTTIMEOUT, number: 15)
     set(Constant.CURLOPT_TIMEOUT_MS, number: max(1, Int(request.timeout.milliseconds)))

@@ -7,6 +7,7 @@ package struct RegistryHTTPRequest {
   package var headers: [HTTPHeader] = []
   /// The body of a POST; nil for a GET.
   package var form: String?
+  package var isHead: Bool = false
   package var byteLimit: Int
   package var timeout: Duration = .zero
   package var tls: RegistryTLSSettings = RegistryTLSSettings()

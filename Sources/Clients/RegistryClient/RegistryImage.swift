@@ -65,6 +65,21 @@ package struct RegistryImage {
     config = document["config"]
   }
 
+  /// Returns the digest that a reference has now; nil if the registry does not say. Docker Hub counts no pull for this.
+  package static func currentDigest(of reference: ImageReference, from session: RegistrySession) throws(RegistryError)
+    -> String?
+  {
+    session.beginImage()
+    let path = "manifests/" + (reference.digest ?? reference.tag ?? "latest")
+    do {
+      return try session.get(path, of: reference.path, accepting: manifestTypes, byteLimit: 0, isHead: true)
+        .header("Docker-Content-Digest")
+    } catch {
+      if case .unreachable = error { throw error }
+      return nil
+    }
+  }
+
   private static func digest(of descriptor: JSON) throws(RegistryError) -> String {
     guard let digest = descriptor["digest"].string, digest.wholeMatch(of: /sha256:[0-9a-f]{64}/) != nil else {
       throw .invalid("its manifest has a digest that is not SHA-256. Read it from an engine with --context")

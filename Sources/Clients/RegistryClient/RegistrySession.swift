@@ -2,7 +2,7 @@ import EngineTypes
 import OSSupport
 import SimBase
 
-/// Sends GET requests to one registry. It logs in when asked to, follows redirects, and waits when told to.
+/// Sends GET and HEAD requests to one registry. It logs in when asked to, follows redirects, and waits when told to.
 ///
 /// Source: opencontainers/distribution-spec `spec.md`; distribution/distribution `docs/content/spec/auth/token.md`.
 package final class RegistrySession {
@@ -53,29 +53,39 @@ package final class RegistrySession {
   }
 
   /// Gets `manifests/…` or `blobs/…` of a repository. Any status but 200 is thrown.
-  func get(_ path: String, of repository: String, accepting types: [String], byteLimit: Int) throws(RegistryError)
+  func get(_ path: String, of repository: String, accepting types: [String], byteLimit: Int, isHead: Bool = false)
+    throws(RegistryError)
     -> EngineResponse
   {
     let server = domain == "docker.io" ? "registry-1.docker.io" : domain
     guard let url = RegistryURL("\(scheme)://\(server)/v2/\(repository)/\(path)") else {
       throw .invalid("\(domain) is not the address of a registry")
     }
-    func attempt() throws(RegistryError) -> (response: EngineResponse, url: RegistryURL) {
-      var request = RegistryHTTPRequest(url: url, byteLimit: byteLimit)
+    func attempt(at url: RegistryURL, with authorization: String?) throws(RegistryError) -> (
+      response: EngineResponse, url: RegistryURL
+    ) {
+      var request = RegistryHTTPRequest(url: url, isHead: isHead, byteLimit: byteLimit)
       request.headers = [HTTPHeader("Accept", types.joined(separator: ", "))]
       if let authorization { request.headers.append(HTTPHeader("Authorization", authorization)) }
       return try sendFollowingRedirects(request, isVerifiedByDigest: path.contains(":"))
     }
     var answer: (response: EngineResponse, url: RegistryURL)
-    do { answer = try attempt() } catch {
+    do { answer = try attempt(at: url, with: authorization) } catch {
       guard case .noTLS = error, url.isSecure, url.isLoopback || !tls.verifiesServer else { throw error }
       scheme = "http"
-      return try get(path, of: repository, accepting: types, byteLimit: byteLimit)
+      return try get(path, of: repository, accepting: types, byteLimit: byteLimit, isHead: isHead)
     }
-    // Only the registry itself may ask for the login, not a server to which it redirects.
     if answer.response.status == 401, answer.url.hasSameOrigin(as: url) {
-      authorization = try authorize(after: answer.response, at: url, repository: repository)
-      if authorization != nil { answer = try attempt() }
+      let scope = "repository:\(repository):pull"
+      authorization = try authorize(after: answer.response, at: url, scope: scope, login: login())
+      if authorization != nil { answer = try attempt(at: url, with: authorization) }
+    }
+    // Only the registry itself gets the login. A server to which it redirects may give out a token without one.
+    if answer.response.status == 401, !answer.url.hasSameOrigin(as: url) {
+      let path = answer.url.text.firstMatch(of: /\/v2\/(.+)\/(?:manifests|blobs)\//)?.1 ?? repository[...]
+      let anonymous = try authorize(
+        after: answer.response, at: answer.url, scope: "repository:\(path):pull", login: .null)
+      if anonymous != nil { answer = try attempt(at: answer.url, with: anonymous) }
     }
     if answer.response.status != 200 { throw refusal(answer.response, from: answer.url) }
     return answer.response
@@ -92,27 +102,27 @@ package final class RegistrySession {
     return found
   }
 
-  private var basicAuthorization: String? {
-    guard let user = login()["username"].string, let password = login()["password"].string, !password.isEmpty else {
+  private func basicAuthorization(of login: JSON) -> String? {
+    guard let user = login["username"].string, let password = login["password"].string, !password.isEmpty else {
       return nil
     }
     return "Basic " + Base64.encode(Array("\(user):\(password)".utf8))
   }
 
-  private func authorize(after response: EngineResponse, at registry: RegistryURL, repository: String)
+  private func authorize(after response: EngineResponse, at registry: RegistryURL, scope: String, login: JSON)
     throws(RegistryError) -> String?
   {
     let challenges = response.headers.filter { $0.name.lowercased() == "www-authenticate" }.map(\.value)
     guard let bearer = challenges.lazy.compactMap({ $0.firstMatch(of: /(?i)(?:^|, *)bearer +(.*)/)?.1 }).first else {
-      return challenges.contains { $0.lowercased().hasPrefix("basic") } ? basicAuthorization : nil
+      return challenges.contains { $0.lowercased().hasPrefix("basic") } ? basicAuthorization(of: login) : nil
     }
     var parameters: [String: String] = [:]
     for match in bearer.matches(of: /(\w+) *= *(?:"([^"]*)"|([^,\s]+))/).reversed() {
       parameters[match.1.lowercased()] = String(match.2 ?? match.3 ?? "")
     }
     let token: String =
-      if let given = login()["registrytoken"].string, !given.isEmpty { given } else {
-        try fetchToken(parameters, for: registry, repository: repository)
+      if let given = login["registrytoken"].string, !given.isEmpty { given } else {
+        try fetchToken(parameters, for: registry, scope: scope, login: login)
       }
     guard !token.isEmpty, token.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) else {
       throw .invalid("the token server of \(domain) sent no usable token")
@@ -120,7 +130,7 @@ package final class RegistrySession {
     return "Bearer " + token
   }
 
-  private func fetchToken(_ challenge: [String: String], for registry: RegistryURL, repository: String)
+  private func fetchToken(_ challenge: [String: String], for registry: RegistryURL, scope: String, login: JSON)
     throws(RegistryError) -> String
   {
     guard let realm = RegistryURL(challenge["realm"] ?? "") else {
@@ -129,17 +139,17 @@ package final class RegistrySession {
     guard realm.isSecure || !tls.verifiesServer || realm.isLoopback && registry.isLoopback else {
       throw .refused("its token server \(realm.host) has no TLS. To use it all the same, add --insecure-registry")
     }
-    var fields = [("service", challenge["service"] ?? ""), ("scope", "repository:\(repository):pull")]
+    var fields = [("service", challenge["service"] ?? ""), ("scope", scope)]
     func encodeFields() -> String {
       fields.filter { !$0.1.isEmpty }.map { "\($0.0)=\(PercentEncoding.encode($0.1))" }.joined(separator: "&")
     }
     var request = RegistryHTTPRequest(url: realm, byteLimit: 1 << 20)
-    if let refreshToken = login()["identitytoken"].string, !refreshToken.isEmpty {
+    if let refreshToken = login["identitytoken"].string, !refreshToken.isEmpty {
       fields += [("client_id", "swarmlab"), ("grant_type", "refresh_token"), ("refresh_token", refreshToken)]
       request.form = encodeFields()
     } else {
-      if let basicAuthorization {
-        fields.append(("account", login()["username"].string ?? ""))
+      if let basicAuthorization = basicAuthorization(of: login) {
+        fields.append(("account", login["username"].string ?? ""))
         request.headers = [HTTPHeader("Authorization", basicAuthorization)]
       }
       request.url = RegistryURL(realm.text + (realm.text.contains("?") ? "&" : "?") + encodeFields()) ?? realm
@@ -208,7 +218,7 @@ package final class RegistrySession {
     case 429:
       let when = Self.retryDelay(of: response).map { "in \($0)" } ?? "later"
       return .unreachable("\(answer): its rate limit is reached. Try again \(when), or run \(logIn)")
-    case 500...: return .unreachable("\(answer). Try again later")
+    case 500...: return .invalid("\(answer). Try again later")
     default: return .invalid("\(answer). Check that it is a registry, and that it has TLS")
     }
   }

@@ -48,6 +48,16 @@ package final class RegistryImageReader {
     }
   }
 
+  /// Returns whether the registry confirms, without sending the image's manifest, that it is as it was read.
+  package func confirms(_ facts: ImageFacts) -> Bool {
+    let reference = facts.reference
+    guard facts.origin == .registry, let digest = facts.digest, failures[reference.domain] == nil else { return false }
+    do { return try RegistryImage.currentDigest(of: reference, from: session(for: reference)) == digest } catch {
+      failures[reference.domain] = error
+      return false
+    }
+  }
+
   private func session(for reference: ImageReference) throws(RegistryError) -> RegistrySession {
     let domain = reference.domain
     if let session = sessions[domain] { return session }

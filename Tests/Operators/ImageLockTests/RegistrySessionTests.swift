@@ -42,12 +42,14 @@ private final class MockRegistry {
     return EngineResponse(status: body == nil ? 404 : 200, body: body ?? [])
   }
 
-  func read(tag: String = "1") throws -> RegistryImage {
+  func makeSession() -> RegistrySession {
     let host = RegistrySession.Host(
       send: { self.answer($0) }, login: { self.login }, wait: { self.waited += $0 }, now: { self.waited })
-    let session = RegistrySession(
-      domain: "registry.test", tls: RegistryTLSSettings(), timeout: .seconds(60), host: host)
-    return try RegistryImage(ImageReference("registry.test/app:" + tag), from: session)
+    return RegistrySession(domain: "registry.test", tls: RegistryTLSSettings(), timeout: .seconds(60), host: host)
+  }
+
+  func read(tag: String = "1") throws -> RegistryImage {
+    try RegistryImage(ImageReference("registry.test/app:" + tag), from: makeSession())
   }
 
   func failure(tag: String = "1") -> String {
@@ -88,6 +90,37 @@ private final class MockRegistry {
     _ = try mock.read()
     #expect(mock.requests.last?.url.text.includes("store.test") == true)
     #expect(mock.requests.last?.headers.value(of: "Authorization") == nil)
+  }
+
+  @Test func aRegistryBehindARedirectGetsAnAnonymousToken() throws {
+    mock.intercept = { request in
+      let url = request.url.text
+      if url.includes("registry.test") {
+        let target = url.replacing("registry.test/v2", with: "other.test/v2/mirror")
+        return EngineResponse(status: 307, headers: [HTTPHeader("Location", target)])
+      }
+      guard url.includes("other.test"), request.headers.value(of: "Authorization") != "Bearer t" else { return nil }
+      return EngineResponse(
+        status: 401, headers: [HTTPHeader("WWW-Authenticate", #"Bearer realm="https://auth.test/token""#)])
+    }
+    _ = try mock.read()
+    let asked = try #require(mock.requests.first { $0.url.text.includes("auth.test") })
+    #expect(asked.url.text.includes("mirror") && asked.headers.value(of: "Authorization") == nil)
+  }
+
+  @Test func aDigestIsCheckedWithoutADownload() throws {
+    mock.intercept = {
+      $0.isHead ? EngineResponse(status: 200, headers: [HTTPHeader("Docker-Content-Digest", "sha256:1")]) : nil
+    }
+    #expect(
+      try RegistryImage.currentDigest(of: ImageReference("registry.test/app:1"), from: mock.makeSession()) == "sha256:1"
+    )
+    #expect(mock.requests.count == 1)
+  }
+
+  @Test func aServerErrorConcernsOnlyItsImage() {
+    mock.intercept = { _ in EngineResponse(status: 500) }
+    #expect(throws: RegistryError.invalid("registry.test answered 500. Try again later")) { try mock.read() }
   }
 
   @Test("a loop of redirects ends") func boundsRedirects() {

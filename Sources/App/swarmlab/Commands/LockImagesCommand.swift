@@ -78,13 +78,23 @@ struct LockImagesCommand: ParsableCommand {
   func run() throws {
     let earlier = try readEarlierLock()
     let stack = try readStack()
-    let read = try makeReader()
+    let registries = try RegistryImageReader(
+      insecureRegistries: insecureRegistry, timeout: timeLimit, showProgress: CommandLineIO.showProgress)
+    let engine = try context.map { try ReadOnlyEngine(context: $0) }
+    func read(_ reference: ImageReference) throws -> ImageFacts {
+      try engine.map { try ImageFacts(reference, on: $0) } ?? registries.read(reference)
+    }
     var images: [ImageFacts] = []
     var bases: [ImageFacts] = []
     var failures = 0
     for (index, use) in stack.uses.enumerated() {
       CommandLineIO.showProgress("[\(index + 1)/\(stack.uses.count)] \(use.reference.familiar)")
       let old = earlier?.images.first { $0.reference == use.reference }
+      if check, engine == nil, let old, registries.confirms(old) {
+        images.append(old)
+        report("\(use.reference.familiar): unchanged, from its registry")
+        continue
+      }
       do {
         let plain = try readImage(of: use, earlier: old, addingBasesTo: &bases, with: read)
         let facts = plain.hidingCredentials(serviceNames: stack.serviceNames)
@@ -125,16 +135,6 @@ struct LockImagesCommand: ParsableCommand {
     }
     if stack.uses.isEmpty { throw LabError.malformed("\(composeFiles.joined(separator: ", ")): there is no image.") }
     return stack
-  }
-
-  private func makeReader() throws -> (ImageReference) throws -> ImageFacts {
-    if let context {
-      let engine = try ReadOnlyEngine(context: context)
-      return { try ImageFacts($0, on: engine) }
-    }
-    let registries = try RegistryImageReader(
-      insecureRegistries: insecureRegistry, timeout: timeLimit, showProgress: CommandLineIO.showProgress)
-    return { try registries.read($0) }
   }
 
   /// Falls back on the Dockerfile of an image that has never been read, as it may not be pushed yet.
@@ -183,7 +183,10 @@ struct LockImagesCommand: ParsableCommand {
     }
     let bytes = Array(lock.text.utf8)
     if bytes.count > ImageLock.byteLimit { throw LabError.refused("\(output) \(ImageLock.tooLarge.reason)") }
+    let host = CurrentProcessCLIHost(variables: [:])
+    let mode = host.fileMode(output)
     try Files.replaceUserFile(output, with: bytes)
+    try? host.setMode(of: output, to: mode ?? 0o644)
     CommandLineIO.printLine("Wrote \(output). Use it with --image-lock \(output.shellWord).")
   }
 

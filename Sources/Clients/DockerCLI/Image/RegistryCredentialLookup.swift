@@ -32,7 +32,9 @@ package struct RegistryCredentialLookup {
     let entry =
       entries.last { $0.key == server } ?? entries.first { ($0.key + "/").includes("://\(server)/") }
     guard let stored = entry?.value else { return nil }
-    var fields: [JSON.Field] = []
+    var fields: [JSON.Field] = (stored.fields ?? []).filter {
+      ["username", "password"].contains($0.key) && $0.value != ""
+    }
     if let text = stored["auth"].string,
       let (user, password) = String(decoding: decodedBase64(text), as: UTF8.self).splitOnce(":")
     {
