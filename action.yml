@@ -1,13 +1,16 @@
 name: swarmlab experiment
-description: Tests a Docker stack against faults on simulated swarms, and fails if it is worse than its baseline.
+description: Tests a Docker stack against faults on simulated swarms, and fails if it is worse than its previous version.
 
 inputs:
   stack:
     description: The stack files, one on each line.
     default: stack.yml
+  against:
+    description: The git revision to compare with. By default, that is a pull request's base, or the commit before a push.
+    default: ""
   baseline:
-    description: The file that `swarmlab experiment --write-baseline` wrote.
-    default: baseline.yml
+    description: A file that `swarmlab experiment --write-baseline` wrote, in place of a revision. A `baseline.yml` is found by itself.
+    default: ""
   arguments:
     description: Further arguments of `swarmlab experiment`, one on each line, such as `--image-lock=images.lock.json`.
     default: ""
@@ -22,9 +25,10 @@ runs:
       shell: bash
       env:
         STACK: ${{ inputs.stack }}
+        AGAINST: ${{ inputs.against }}
+        EVENT_BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha || github.event.before }}
         BASELINE: ${{ inputs.baseline }}
         ARGUMENTS: ${{ inputs.arguments }}
         REPORTS: ${{ inputs.reports }}
         RELEASE_REPOSITORY: ${{ github.action_repository }}
-        RELEASE_TAG: ${{ github.action_ref }}
         RELEASE_TOKEN: ${{ github.token }}

@@ -2,7 +2,7 @@ name: Release
 
 on:
   push:
-    tags: ["v*"]
+    tags: ["v*.*"]
 
 permissions:
   contents: read
@@ -48,3 +48,5 @@ jobs:
       - run: echo "$GH_TOKEN" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
       - run: sh scripts/publish "$GITHUB_REF_NAME" "ghcr.io/${GITHUB_REPOSITORY,,}"
         shell: bash
+      # Users of the action name its major version, as in `@v1`.
+      - run: git push --force origin "HEAD:refs/tags/${GITHUB_REF_NAME%%.*}"

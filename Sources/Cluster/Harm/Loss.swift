@@ -1,3 +1,4 @@
+import World
 import SimBase
 
 /// One thing that a swarm's users lose. It says nothing of the cause.

@@ -67,7 +67,9 @@ package struct ToleranceLoss {
   }
 
   private func runningNodes(of service: ServiceID, in store: Store) -> Set<NodeID> {
-    let running = store.tasks(of: service).map(\.value).filter { $0.isWanted && $0.status.state == .running }
+    let running = store.tasks(of: service).map(\.value).filter {
+      $0.desiredState <= .complete && $0.status.state == .running
+    }
     return Set(running.compactMap(\.nodeID))
   }
 

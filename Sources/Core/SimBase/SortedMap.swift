@@ -307,3 +307,10 @@ extension SortedMap: Equatable where Value: Equatable {
       && (a.sharesStorage(with: b) || zip(a, b).allSatisfy { $0.key == $1.key && $0.value == $1.value })
   }
 }
+
+extension SortedMap: Hashable where Key: Hashable, Value: Hashable {
+  public func hash(into hasher: inout Hasher) {
+    hasher.combine(keys)
+    hasher.combine(values)
+  }
+}

@@ -14,6 +14,9 @@ package struct YAMLField {
       var stream = try YAMLDocumentParser(Array(text.utf8))
       while let node = try stream.next() { documents.append(YAMLField(node: node, path: "", file: file)) }
     } catch {
+      if let line = MergeConflict.firstLine(in: text) {
+        throw YAMLFileError(file, line: line, MergeConflict.message + ".")
+      }
       throw YAMLFileError(file, line: error.line, "not YAML: \(error.problem).")
     }
     return documents.filter { !$0.isNull }

@@ -68,8 +68,10 @@ extension Engine {
     }
     if kind == .nginx, isUntouched { return nil }
     _ = initialFileSystem(of: containerNumber)
+    let standIn = standInBehavior(of: containerNumber)
     return kind.parseConfig(
-      in: programEnvironment(of: containerNumber), assumesValidClients: standInBehavior(of: containerNumber) != nil)
+      in: programEnvironment(of: containerNumber), assumesValidClients: standIn != nil,
+      containerLabels: standIn?.containerLabels ?? [:])
   }
 
   /// Returns the startup error of the official nginx image if it cannot write its temporary directories in this

@@ -29,7 +29,8 @@ public struct ImageLock: Sendable, Equatable {
     if bytes.count > Self.byteLimit { throw Self.tooLarge }
     let document: JSON
     do { document = try JSON.parse(DecodedTextFile(bytes).text) } catch {
-      throw Self.invalid("it is not JSON (\(error.message))")
+      let hasConflict = MergeConflict.firstLine(in: DecodedTextFile(bytes).text) != nil
+      throw Self.invalid(hasConflict ? MergeConflict.message : "it is not JSON (\(error.message))")
     }
     guard document.field("kind") == Self.kind, let format = document.field("format").int, format >= 1 else {
       throw Self.invalid("it lacks the keys `kind` and `format` of a lock")

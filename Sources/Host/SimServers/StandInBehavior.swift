@@ -38,6 +38,10 @@ public struct StandInBehavior: Hashable, Sendable {
   public var routes: [ProxyDependencyRoute] = []
   /// For a proxy: the names under which its configuration asks services of the experiment to sign requests in.
   public var signInHosts: [String] = []
+  /// For a Traefik that reads the labels of containers: those labels, by service.
+  public var containerLabels: SortedMap<String, SortedMap<String, String>> = [:]
+  /// The key under which `containerLabels` has the lowest port that a service's image exposes.
+  public static let exposedPortKey: String = "exposed-port"
   /// The time from the container's start until its server listens; nil to use the image's default.
   public var startup: Duration?
 

@@ -22,6 +22,8 @@ public struct ImageFacts: Equatable, Sendable {
   public var config: ImageConfig
   /// The base image of a Dockerfile, if it was not read. What `config` inherits from it is then the catalogue's.
   public var unreadBase: ImageReference?
+  /// The other tag from which the facts were read, if the image itself was not.
+  public var assumedFrom: ImageReference?
 
   public init(
     _ reference: ImageReference, origin: Origin, digest: String? = nil, platforms: [String] = [], config: ImageConfig
@@ -35,6 +37,7 @@ public struct ImageFacts: Equatable, Sendable {
 
   /// Returns the source of a fact about this image. `subject` names the fact, such as `VOLUME`.
   public func source(of subject: String) -> FactSource {
+    if let assumedFrom { return FactSource(.guessed, "\(subject), as \(assumedFrom.familiar) has it") }
     let place =
       switch origin {
       case .registry: "as its registry had it"

@@ -41,6 +41,11 @@ package struct ApplicationDescription: Sendable {
     try applyCorrections(corrections, forKeys: [.critical])
   }
 
+  /// Puts given descriptions in the place of the inferred ones.
+  package mutating func replaceDescriptions(with given: SortedMap<String, ServiceDescription>) {
+    for (name, description) in given where services.contains(name) { services[name] = description }
+  }
+
   package subscript(service: String) -> ServiceDescription { services[service] ?? ServiceDescription() }
 
   /// Returns a service and all of its direct and indirect required dependencies. These include the other members of

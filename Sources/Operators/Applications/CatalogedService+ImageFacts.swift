@@ -13,6 +13,8 @@ extension CatalogedService {
   /// What the image declares: as it was read, or else as the catalogue has it.
   private var declaredConfig: ImageConfig { imageFacts?.config ?? unreadConfig }
 
+  package var declaredPorts: [UInt16] { declaredConfig.exposedPorts.map(\.number) }
+
   /// The catalogue's profile of what was not read: the service's image, or the base image of its Dockerfile.
   private var unreadProfile: ImageProfile? {
     guard let imageFacts else { return profile }

@@ -18,6 +18,7 @@ package struct CatalogedService: Sendable {
   private(set) var catalogSource: FactSource?
   /// Whether only the service's name says that it works in the background.
   private(set) var isBackgroundByName: Bool = false
+  private var isKnownByName: Bool = false
   /// Whether the catalogue knows that the service's own image can run twice. A name or a base image does not show that.
   private(set) var isKnownToRunTwice: Bool = false
   /// What was read from the service's image or its Dockerfile.
@@ -46,6 +47,7 @@ package struct CatalogedService: Sendable {
     let prefersBase = base != nil && (own == nil || [.namesake, .similar].contains(profile?.match))
     if let named = ImageCatalog.application(ofServiceNamed: service.shortName, overriding: prefersBase ? base : own) {
       known = named
+      isKnownByName = true
       catalogSource = named.source
       isBackgroundByName = named.role.isBackground && (prefersBase ? base : own)?.role.isBackground != true
     } else if prefersBase, let base, let builtImage {
@@ -84,6 +86,15 @@ package struct CatalogedService: Sendable {
     known = profile?.application ?? ImageApplication()
     catalogSource = profile?.application?.source
     isBackgroundByName = false
+    isKnownByName = false
+  }
+
+  /// What the image and the settings alone say of the service; nil if nothing was guessed from its name.
+  package var descriptionWithoutName: ServiceDescription? {
+    guard isKnownByName else { return nil }
+    var nameless = self
+    nameless.forgetName()
+    return nameless.ownDescription
   }
 
   package var isTraefik: Bool { known.readsTraefikLabels }

@@ -1,3 +1,5 @@
+import EngineTypes
+import SwarmModel
 import ServiceReading
 import EngineTypes
 import ImageCatalog
@@ -33,6 +35,9 @@ package struct ProxyRoutes: Sendable {
   /// The user's files from which the proxy reads its configuration, by their paths in the container.
   package private(set) var files: SortedMap<String, String> = [:]
 
+  /// See `StandInBehavior.containerLabels`. It is empty unless those labels define a route that the proxy reads.
+  package private(set) var containerLabels: SortedMap<String, SortedMap<String, String>> = [:]
+
   private static let fileSizeLimit: Int = 256 << 10
   /// The maximum number of routes that are read from one proxy configuration. It is limited because every route is
   /// probed.
@@ -46,7 +51,9 @@ package struct ProxyRoutes: Sendable {
     let labels = services.flatMap(\.service.labels).map { ($0.key, $0.value) }
     let hasSignIn = config?.mayAskForSignIn(labels: labels) == true
     for backend in others {
-      for var route in proxy.isTraefik ? Self.traefikRoutes(of: backend) : [] {
+      let onContainers = readsContainerLabels ? Self.routes(in: backend.container.labels, to: backend) : []
+      if !onContainers.isEmpty { containerLabels = Self.traefikLabels(ofContainersOf: services) }
+      for var route in proxy.isTraefik ? Self.traefikRoutes(of: backend) + onContainers : [] {
         let host = hasSignIn ? config?.signInHost(ofTraefikRouter: route.router ?? "", labels: labels) : nil
         route.signIn = Self.signIn(at: host, among: reachable)
         routes.append(route)
@@ -57,6 +64,28 @@ package struct ProxyRoutes: Sendable {
     }
   }
 
+  /// Source: Traefik's documentation of its Docker and Swarm providers.
+  package var readsServiceLabels: Bool { providerFlags.contains { $0.includes(".swarm") } }
+
+  package var readsContainerLabels: Bool {
+    providerFlags.contains { $0.hasPrefix("--providers.docker") }
+      && !providerFlags.contains { $0.includes("swarmmode") }
+  }
+
+  private static func traefikLabels(ofContainersOf services: [CatalogedService]) -> SortedMap<
+    String, SortedMap<String, String>
+  > {
+    var all = SortedMap<String, SortedMap<String, String>>()
+    for facts in services {
+      var labels = SortedMap(
+        facts.service.containerLabels.filter { $0.key.hasPrefix("traefik.") }.map { ($0.key, $0.value) })
+      if labels.isEmpty { continue }
+      labels[StandInBehavior.exposedPortKey] = facts.profile?.config.tcpPorts.min().map(String.init)
+      all[facts.service.name] = labels
+    }
+    return all
+  }
+
   private static func signIn(at host: String?, among services: [StackService]) -> (service: String, host: String)? {
     guard let host, let service = services.first(where: { $0.hostNames.contains(host) }) else { return nil }
     return (service.name, host)
@@ -64,7 +93,11 @@ package struct ProxyRoutes: Sendable {
 
   /// Returns a route for each HTTP router in a service's Traefik labels.
   package static func traefikRoutes(of service: StackService) -> [Route] {
-    TraefikRouter.all(in: service.spec.annotations.labels).map {
+    routes(in: service.spec.annotations.labels, to: service)
+  }
+
+  private static func routes(in labels: Labels, to service: StackService) -> [Route] {
+    TraefikRouter.all(in: labels).map {
       Route(host: $0.host, path: $0.path, backend: service.name, evidence: "the label \($0.label)", router: $0.name)
     }
   }

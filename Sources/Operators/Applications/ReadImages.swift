@@ -1,3 +1,4 @@
+import ImageCatalog
 import Capture
 import EngineTypes
 import Personas
@@ -36,7 +37,21 @@ package struct ReadImages: Sendable {
     let read = all.facts(for: reference)
     if let read, read.origin != .dockerfile { return read }
     let current = built?.makeFacts(named: reference) { all.facts(for: $0)?.config }
-    return current ?? read
+    return current ?? read ?? factsOfOtherTag(than: reference)
+  }
+
+  /// A pipeline that tags each commit never has the tag in its lock. The catalogue knows its own images by their versions.
+  private func factsOfOtherTag(than reference: ImageReference) -> ImageFacts? {
+    guard var facts = lock?.content.images.last(where: { $0.reference.name == reference.name }) else { return nil }
+    let profiles = [facts.reference, reference].compactMap { ImageCatalog.profile(for: $0) }.filter {
+      $0.match == .exact
+    }
+    if profiles.first?.version?.major != profiles.last?.version?.major { return nil }
+    facts.assumedFrom = facts.reference
+    facts.reference = reference.withDefaultTag
+    facts.reference.digest = nil
+    facts.digest = reference.digest
+    return facts
   }
 
   /// Returns the facts for the simulated engines.

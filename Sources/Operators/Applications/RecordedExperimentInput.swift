@@ -26,11 +26,13 @@ package struct RecordedExperimentInput: Sendable, Archivable {
 package final class ExperimentInputReader {
   package private(set) var recorded: RecordedExperimentInput
   private let machine: (any CLIHost)?
-  private var size: (String) -> Int? = { _ in 0 }
+  private var size: ((String) -> Int?)?
+  /// The files of an earlier commit, and the reader of all that is as it is now.
+  private var earlier: (files: any EarlierFiles, present: ExperimentInputReader)?
 
   /// Creates a reader that reads from the user's machine and records the results. `size` must return the size of a
-  /// regular file without reading it, and nil for any other path.
-  package init(_ machine: any CLIHost, size: @escaping (String) -> Int? = { _ in 0 }) {
+  /// regular file without reading it, and nil for any other path. A lab's simulated machine gives none.
+  package init(_ machine: any CLIHost, size: ((String) -> Int?)? = nil) {
     self.machine = machine
     self.size = size
     recorded = RecordedExperimentInput()
@@ -40,6 +42,21 @@ package final class ExperimentInputReader {
   package init(_ recorded: RecordedExperimentInput) {
     machine = nil
     self.recorded = recorded
+  }
+
+  package init(_ files: any EarlierFiles, otherwise present: ExperimentInputReader) {
+    machine = nil
+    earlier = (files, present)
+    recorded = RecordedExperimentInput()
+    recorded.workingDirectory = present.recorded.workingDirectory
+  }
+
+  package var readsThisMachine: Bool { size != nil }
+
+  /// Returns whether there is no file at a path, or only an empty one.
+  package func lacksContent(at path: String) -> Bool {
+    if let bytes = try? readFile(path, as: .text) { return bytes.isEmpty }
+    return machine?.fileExists(absolutePath(path)) != true
   }
 
   /// The folder of the files that a captured swarm provides. No path that begins with it reaches this machine, whatever
@@ -60,7 +77,7 @@ package final class ExperimentInputReader {
   package func readFile(_ path: String, as kind: InputKind = .archive) throws(HostFileError) -> [UInt8] {
     let path = absolutePath(path)
     if let bytes = recorded.files[path] { return bytes }
-    guard let bytes = try machine?.readFile(path, as: kind) else {
+    guard let bytes = try machine?.readFile(path, as: kind) ?? readEarlierFile(path, atMost: kind.byteLimit) else {
       throw HostFileError(reason: "no such file or directory")
     }
     recorded.files[path] = bytes
@@ -70,7 +87,18 @@ package final class ExperimentInputReader {
   /// Reads a file. Returns nil if it is larger than `limit` bytes, or is not a regular file.
   package func readFile(_ path: String, atMost limit: Int) -> [UInt8]? {
     if path.hasPrefix(Self.capturedFolder) { return recorded.files[path].flatMap { $0.count <= limit ? $0 : nil } }
-    return size(absolutePath(path)) ?? .max <= limit ? try? readFile(path) : nil
+    if earlier != nil { return readEarlierFile(absolutePath(path), atMost: limit) }
+    return size.map { $0(absolutePath(path)) ?? .max } ?? 0 <= limit ? try? readFile(path) : nil
+  }
+
+  private func readEarlierFile(_ path: String, atMost limit: Int) -> [UInt8]? {
+    guard let (files, present) = earlier, !recorded.files.contains(path) else { return recorded.files[path] }
+    switch files.file(at: path, atMost: limit) {
+    case .content(let bytes): recorded.files[path] = bytes
+    case .sameAsNow: recorded.files[path] = present.readFile(path, atMost: limit)
+    case .absent: break
+    }
+    return recorded.files[path]
   }
 
   /// Reads and validates the file of a captured swarm.
@@ -89,6 +117,9 @@ package final class ExperimentInputReader {
     if let line = saved.firstGuessedLine {
       throw .badInput("\(path):\(line): this line is not Unicode; save the file as UTF-8.")
     }
+    if let line = MergeConflict.firstLine(in: saved.text) {
+      throw .badInput("\(path):\(line): \(MergeConflict.message).")
+    }
     return saved.text
   }
 
@@ -97,11 +128,14 @@ package final class ExperimentInputReader {
     if folder.hasPrefix(Self.capturedFolder) { return nil }
     let folder = absolutePath(folder)
     if let machine, machine.isFolder(folder) { recorded.folders[folder] = machine.listDirectory(folder) }
+    if let earlier { recorded.folders[folder] = earlier.files.folder(at: folder) ?? earlier.present.listFolder(folder) }
     return recorded.folders[folder]
   }
 
   package func environmentVariable(_ name: String) -> String? {
-    if let value = machine?.environmentVariable(name) { recorded.variables[name] = value }
+    if let value = machine?.environmentVariable(name) ?? earlier?.present.environmentVariable(name) {
+      recorded.variables[name] = value
+    }
     return recorded.variables[name]
   }
 }

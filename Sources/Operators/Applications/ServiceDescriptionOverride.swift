@@ -54,6 +54,9 @@ package struct ServiceDescriptionOverride: Sendable {
     }
   }
 
+  /// The service, and the others that the correction names.
+  package var namedServices: [String] { [service] + given.dependencies.map(\.service) + given.members }
+
   func hasValue(forKey key: ServiceDescription.YAMLKey) -> Bool { keys.contains(key) }
 
   /// Applies the values of the given keys that the user has set. `fullName` resolves a service's name as written.

@@ -35,7 +35,7 @@ package struct StackService: Sendable {
   /// The folder of the stack's first file.
   package let folder: String
   /// The networks that the service's own stack creates.
-  let privateNetworks: [String]
+  package let privateNetworks: [String]
   /// For each config and secret, its path in the container and the user's file. An external one has no file.
   let injectedFiles: [(target: String, source: String?)]
   /// The lowercase names under which other services on its networks find it.

@@ -22,7 +22,10 @@ extension CapturedSwarm {
   public init(bytes: [UInt8], source: String) throws(LabError) {
     if bytes.count > Self.byteLimit { throw Self.tooLarge(source) }
     let document: JSON
-    do { document = try Self.parse(bytes) } catch { throw Self.invalid(source, because: error.message) }
+    do { document = try Self.parse(bytes) } catch {
+      let hasConflict = MergeConflict.firstLine(in: DecodedTextFile(bytes).text) != nil
+      throw Self.invalid(source, because: hasConflict ? MergeConflict.message : error.message)
+    }
     try self.init(document: document, source: source)
   }
 

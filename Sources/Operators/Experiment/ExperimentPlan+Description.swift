@@ -15,7 +15,7 @@ extension ExperimentPlan {
   func applicationDescriptionYAML(seed: UInt64, notes: [String] = [], simulate: PlanSimulator) throws(ExperimentError)
     -> String
   {
-    let idle = try applyingRemedies(of: [], scenarios: [FaultScenario(name: "no fault", window: .seconds(1))])
+    let idle = try applyingRemedies(of: [], scenarios: [.noFault])
     let deployment = simulate([SeededPlan(idle, seed: seed)]).first?.first ?? ScenarioResult()
     var lines = [
       "# How swarmlab understands this application. Correct what is wrong, save the file in this folder, and run",

@@ -22,7 +22,7 @@ package struct ExperimentRunOptions: ParsableArguments {
     help: "The number of runs at the same time. (default: one for each core, or with --on for each node)")
   package var jobs: Int?
   @OptionGroup var reports: ReportOptions
-  @OptionGroup var baselines: BaselineOptions
+  @OptionGroup package var gate: GateOptions
   @Flag(help: "Print what was inferred about the application as an experiment file, and run no scenario.")
   var describe: Bool = false
   @ArgumentParser.Option(
@@ -37,9 +37,17 @@ package struct ExperimentRunOptions: ParsableArguments {
       _ = try ExperimentDefinitionOptions.validateRange(of: seeds, flag: "--seeds", in: ExperimentSpec.seedCounts)
       _ = try ExperimentDefinitionOptions.validateRange(of: jobs, flag: "--jobs", in: 1...1_024)
     } catch { throw ValidationError(error.reason) }
-    if describe, reports.isAnySet || fix != nil || baselines.path != nil {
+    if describe, reports.isAnySet || fix != nil || gate.isSet {
       throw ValidationError("--describe prints YAML and runs no scenario; leave out the flags for reports.")
     }
+  }
+
+  /// The options from which another process makes the same plans.
+  package var planningArguments: [String] { options.arguments + gate.arguments }
+
+  package func makePlans(reading input: ExperimentInputReader) throws(ExperimentError) -> [ExperimentPlan] {
+    let plans = try options.makePlans(reading: input)
+    return gate.isSet ? [try Gate(gate, for: plans, reading: input).plan] : plans
   }
 
   /// Plans the experiment, runs it by calling `run`, and writes its reports. Returns the exit code.
@@ -52,8 +60,8 @@ package struct ExperimentRunOptions: ParsableArguments {
     run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]
   ) throws -> Int32 {
     try reports.checkPaths(and: fix, in: host)
-    try reports.checkPaths(and: baselines.writeBaseline, in: host)
-    let plans = try options.makePlans(reading: input, usesRealEngines: isReal && !describe)
+    try reports.checkPaths(and: gate.writeBaseline, in: host)
+    var plans = try options.makePlans(reading: input, usesRealEngines: isReal && !describe)
     try checkOutputs(against: plans, reading: input)
     host.warnOfStaleLocks(of: plans)
     if describe {
@@ -61,10 +69,11 @@ package struct ExperimentRunOptions: ParsableArguments {
         Array(try plans[0].applicationDescriptionYAML(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
       return 0
     }
-    let baseline = try baselines.read(for: plans, in: host, reading: input)
+    let judge = gate.isSet ? try Gate(gate, for: plans, reading: input) : nil
+    if let judge { plans = [judge.plan] }
     let results = try run(plans, seedList(for: plans, defaultCount: isReal ? 1 : 10))
     var report = ExperimentReport(plans: plans, results: results, command: openCommand)
-    try baselines.apply(baseline, to: &report, in: host)
+    try judge?.judge(&report, in: host, simulate: simulate)
     report.testRemedies(with: simulate)
     try write(report, in: host)
     if let fix {
@@ -107,8 +116,8 @@ package struct ExperimentRunOptions: ParsableArguments {
         "--fix tries remedies in the simulator. Save the output of --describe --containers real, and use --fix with that file."
       )
     }
-    if baselines.path != nil {
-      throw ValidationError("A baseline needs the simulator's repeatable times; leave out --containers.")
+    if gate.isSet {
+      throw ValidationError("--against and a baseline need the simulator's repeatable times; leave out --containers.")
     }
     if jobs ?? 1 > 1 { throw ValidationError("Real containers run one scenario at a time; leave out --jobs.") }
     if describe, seeds != nil { throw ValidationError("--describe measures the application once; leave out --seeds.") }
@@ -120,7 +129,7 @@ package struct ExperimentRunOptions: ParsableArguments {
   {
     let inputs = [
       ("the captured swarm", plans.compactMap(\.spec.capturedFile)),
-      ("the image lock", plans.compactMap(\.spec.imageLock)), ("the baseline", [baselines.path].compactMap(\.self)),
+      ("the image lock", plans.compactMap(\.spec.imageLock)), ("the baseline", [gate.baselinePath].compactMap(\.self)),
       ("a file of the stack", plans.flatMap { $0.spec.stacks + $0.spec.laterStacks }.flatMap(\.files)),
     ]
     for path in reports.paths + [fix].compactMap(\.self) {

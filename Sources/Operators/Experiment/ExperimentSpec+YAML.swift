@@ -55,7 +55,7 @@ extension FaultScenario.Step {
     case .command(let line): ("run", yamlScalar(line))
     case .update(let stack): ("update", stack.map { yamlFlowMapping([($0.name, yamlFlowList($0.files))]) } ?? "force")
     // Only the standard scenarios and plans have these.
-    case .partition, .docker, .temporaryNodeLoss, .rollingReboot: ("fault", nil)
+    case .partition, .docker, .deploy, .temporaryNodeLoss, .rollingReboot: ("fault", nil)
     }
   }
 }

@@ -5,6 +5,25 @@
 #endif
 
 extension ChildProcess {
+  /// Runs a program from the PATH without input, until it ends. Returns its standard output, or its standard error if it fails.
+  package static func run(_ commandLine: [String]) throws(LabError) -> (hasSucceeded: Bool, output: [UInt8]) {
+    let (socket, errors, child) = try spawnConnectedToSocket(commandLine: commandLine)
+    defer { for file in [socket, errors] { close(file) } }
+    shutdown(socket, Int32(SHUT_WR))
+    var outputs: [[UInt8]] = [[], []]
+    var open = [socket, errors].map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
+    while open.contains(where: { $0.fd >= 0 }), poll(&open, 2, -1) >= 0 || errno == EINTR {
+      for index in open.indices where open[index].revents != 0 {
+        let more = (try? Files.readChunk(fromDescriptor: open[index].fd)) ?? []
+        outputs[index] += more
+        if more.isEmpty { open[index].fd = -1 }
+      }
+    }
+    var status: Int32 = -1
+    while waitpid(child, &status, 0) < 0 && errno == EINTR {}
+    return (status == 0, outputs[status == 0 ? 0 : 1])
+  }
+
   /// Runs a program from the PATH with a short input, and returns its standard output. Returns nil if the program is
   /// silent for too long or prints more than a mebibyte.
   package static func output(of commandLine: [String], input: String, timeoutSeconds: Int32) -> [UInt8]? {

@@ -44,11 +44,14 @@ extension ContainerSpec {
   /// A value that merely equals a service's name, such as `MYSQL_DATABASE=wordpress`, is none. In public stacks, nearly
   /// all such matches are false.
   package var calledAddresses: [(variable: String, address: NamedAddress)] {
-    variables.flatMap { key, value -> [(variable: String, address: NamedAddress)] in
+    let variables = variables
+    return variables.flatMap { key, value -> [(variable: String, address: NamedAddress)] in
       let name = SettingName(key)
       if name.suggestsOwnAddress { return [] }
       return NamedAddress.all(in: value, acceptsBareNames: name.suggestsHost && !name.suggestsCredential).map {
-        (key, $0)
+        address in
+        let port = variables.first { $0.key == key.replacing("HOST", with: "PORT") }.flatMap { UInt32($0.value) }
+        return (key, NamedAddress(host: address.host, port: address.port ?? port))
       }
     }
   }

@@ -32,8 +32,20 @@ import Testing
       ])
   }
 
+  @Test func aLostLabelIsTriedOnTheNodeThatHadIt() throws {
+    let result = try Command().script(
+      Self.prelude + """
+        for change in add=disk=ssd rm=disk; do docker node update --label-$change worker2; swarmlab clock advance 5m; done >&2
+        swarmlab explain --context "$(swarmlab context manager1)" --json
+        """)
+    #expect(
+      try JSON.parse(result.out)["steps"][0]["words"] == [
+        "docker", "node", "update", "--label-add", "disk=ssd", "worker2",
+      ])
+  }
+
   /// A lab stands in for the real swarm.
-  @Test func aContextAndACaptureGetTheSameDiagnosisAndATriedRemedy() throws {
+  @Test func aContextAndACaptureGetTheSameDiagnosisAndNoGuessedNode() throws {
     let lines = try Command().script(
       Self.prelude + """
         swarmlab capture swarm.json >&2
@@ -48,7 +60,8 @@ import Testing
       #expect(answer["source"].string == source)
       #expect(answer["problems"] == 1)
       #expect(answer["findings"][0]["kind"] == "unsatisfied-constraints")
-      #expect(answer["steps"][0]["words"] == ["docker", "node", "update", "--label-add", "disk=ssd", "worker1"])
+      #expect(
+        answer["remedies"][0]["steps"][0]["words"] == ["docker", "node", "update", "--label-add", "disk=ssd", "NODE"])
     }
     #expect(lines.suffix(2) == ["is a worker", "0"])
   }

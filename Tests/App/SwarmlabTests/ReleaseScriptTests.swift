@@ -25,6 +25,19 @@ import Testing
     #expect(result.lines == ["0", "Passed", "junit.xml", "report.html", "1", "Failed", "64", "did not run"])
   }
 
+  @Test func theActionDownloadsItsOwnVersionAndComparesWithTheBase() throws {
+    let result = try Command().script(
+      """
+      mkdir -p mocks release/bin; swarmlab --version | head -n 1
+      printf '#!/bin/sh\\necho "$4"\\n' >release/bin/swarmlab
+      printf '#!/bin/sh\\necho "$3"; tar -czf "$9" release\\n' >mocks/gh
+      printf '#!/bin/sh\\necho Linux\\n' >mocks/uname; chmod +x mocks/* release/bin/*
+      for name in sh mktemp rm sed dirname tar gzip mkdir tee; do ln -s "$(command -v $name)" mocks; done
+      env PATH="$PWD/mocks" STACK=s.yml ARGUMENTS= EVENT_BASE=a1b2 REPORTS=out GITHUB_STEP_SUMMARY=summary.md sh '\(scripts)/action'
+      """)
+    #expect(result.lines.dropFirst() == ["v" + result.lines[0], "--against=a1b2"])
+  }
+
   @Test func nothingIsPublishedUntilBothArchitecturesAreThere() throws {
     let result = try Command().script(
       """

@@ -6,6 +6,7 @@ import Testing
 @testable import ExperimentPlanning
 @testable import ExperimentReports
 
+/// Baselines of format 1, which have their own comparison.
 @Suite struct BaselineTests {
   private static let stack = """
     services:
@@ -25,7 +26,7 @@ import Testing
   private static let arguments = [
     "--managers", "1", "--workers", "0", "--fault", "kill-task s_db", "--fault", "kill-task s_web.1",
   ]
-  private static let recorded = Result { try Baseline(of: run(stack), replacing: nil) }
+  private static let recorded = Result { try Baseline(of: run(stack)) }
 
   private static func run(_ stack: String) throws -> ExperimentReport { try TestExperiment(stack, arguments).run() }
 
@@ -111,7 +112,7 @@ import Testing
     let digests = plans.map { $0.recordedSettings(of: "s_lb")["configs"] }
     #expect(digests[0] == digests[1])
     #expect(digests[0] != digests[2])
-    #expect(plans.map { $0.expectedPorts["s_app"]?["s_lb"] } == ["3000", "3000", "3001"])
+    #expect(plans.map { StackInterface(of: $0, runs: []).ports["s_app"]?["s_lb"] } == ["3000", "3000", "3001"])
   }
 
   @Test("a baseline keeps its reasons when it is written anew, reports what is cured, and holds no password")
@@ -126,9 +127,10 @@ import Testing
     #expect(report.comparison?.improvements == ["s_web no longer shows always-public-port."])
   }
 
-  @Test("a baseline of format 1 opens whole, also with Windows line ends and a byte-order mark")
-  func opensFormat1() throws {
-    let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/../../Baselines/format-1.yml"
+  @Test("a baseline of each format opens whole, also with Windows line ends and a byte-order mark", arguments: [1, 2])
+  func opensSample(format: Int) throws {
+    let path =
+      URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/../../Baselines/format-\(format).yml"
     let text = try String(contentsOfFile: path, encoding: .utf8)
     let written = try read("\u{FEFF}" + text.replacingOccurrences(of: "\n", with: "\r\n")).yaml
     #expect(written.split(separator: "\n") == text.split(separator: "\n").filter { !$0.hasPrefix("  #") })
@@ -136,8 +138,19 @@ import Testing
 
   @Test(
     "a wrong, cut or newer file is refused",
-    arguments: [(stack, "not a baseline"), ("baseline: 2", "newer swarmlab"), ("baseline: 1", "not whole")])
+    arguments: [
+      (stack, "not a baseline"), ("baseline: 3", "newer swarmlab"), ("baseline: 2\nstacks:\n  s: {", "truncated"),
+      ("baseline: 1\naccepted: [{weakness: pined}]", "Did you mean pinned?"),
+      ("baseline: 2\n<<<<<<< HEAD\n=======\n>>>>>>> other", "b.yml:2: it has a merge conflict"),
+      ("baseline: 1", "not whole"),
+    ])
   func refusesOtherFile(text: String, message: String) {
     #expect(#expect(throws: ExperimentError.self) { try read(text) }?.reason.includes(message) == true)
+  }
+}
+
+extension ExperimentReport {
+  fileprivate mutating func judge(against baseline: Baseline) {
+    judge(by: BaselineComparison(of: self, with: baseline).result)
   }
 }

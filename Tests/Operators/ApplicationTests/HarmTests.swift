@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 import Simulation
 import Testing
@@ -34,6 +35,22 @@ import Testing
     try lab.run("docker service scale -d s_db=2")
     lab.simulation.advance(by: .minutes(1))
     #expect(try lab.plan("--max-outage 30s service scale s_db=1").verdict == .passed)
+  }
+
+  @Test func aRemovedServiceIsALossOnlyIfAnotherCallsIt() throws {
+    var lab = try makeLab()
+    try lab.run("docker service update -d --env-add DB_HOST=db s_api")
+    lab.simulation.advance(by: .minutes(1))
+    let report = try lab.plan("--max-outage 30s service rm s_db")
+    #expect(report.verdict == .cannotTell && report.json["worse"][0]["kind"] == "call-fails")
+    #expect(try lab.plan("--max-outage 30s service rm s_proxy").verdict == .passed)
+  }
+
+  @Test func onlyPlainlyHarmlessValuesAreShown() throws {
+    let text = try makeLab().plan(
+      "service update --env-add LOG_LEVEL=debug --env-add MOTTO=Canary --env-add PIN=1 s_api"
+    ).text
+    #expect(text.includes("LOG_LEVEL: debug") && text.includes("PIN: (hidden)") && !text.includes("Canary"))
   }
 
   @Test func aCertainFailurePrecedesADoubt() throws {

@@ -35,7 +35,7 @@ import Testing
   @Test func `on 28 an old Traefik is measured, with a warning`() throws {
     let report = try report(traefik: "v3.1", on: "28")
     #expect(report.verdict == .passed)
-    #expect(report.extraLists.first?.lines.first?.includes("(traefik:v3.1) will fail on Docker 29") == true)
+    #expect(report.extraLists().first?.lines.first?.includes("(traefik:v3.1) will fail on Docker 29") == true)
   }
 
   @Test func `on 29 an old Traefik has no steady state`() throws {
@@ -48,6 +48,6 @@ import Testing
     let report = try report(traefik: "v3", on: "29")
     #expect(report.verdict == .passed)
     #expect(report.unmeasured.isEmpty)
-    #expect(report.extraLists.isEmpty)
+    #expect(report.extraLists().isEmpty)
   }
 }

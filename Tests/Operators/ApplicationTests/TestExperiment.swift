@@ -25,6 +25,10 @@ struct TestExperiment {
   }
 
   private init(arguments: [String], files: [String: String]) throws {
+    plan = try ExperimentDefinitionOptions.parse(arguments).makePlans(reading: Self.reader(of: files))[0]
+  }
+
+  static func reader(of files: [String: String]) -> ExperimentInputReader {
     var input = RecordedExperimentInput()
     input.workingDirectory = "/app"
     for (path, text) in files {
@@ -32,8 +36,7 @@ struct TestExperiment {
       let parts = ["", "app"] + path.split(separator: "/").map(String.init)
       for end in 2..<parts.count { input.folders[parts[..<end].joined(separator: "/"), default: []].append(parts[end]) }
     }
-    let options = try ExperimentDefinitionOptions.parse(arguments)
-    plan = try options.makePlans(reading: ExperimentInputReader(input))[0]
+    return ExperimentInputReader(input)
   }
 
   static func simulate(_ plans: [ExperimentPlan], seeds: [UInt64]) -> [SeedResult] {

@@ -195,7 +195,7 @@ import Testing
     capture.addService(
       "web", tasks: ["1 a"], template: ["Placement": ["Constraints": ["node.hostname==a"]]],
       ["Spec": ["EndpointSpec": ["Ports": [port]], "UpdateConfig": ["Parallelism": 1, "Order": "start-first"]]])
-    let lines = try plan("service update --force web").extraLists.flatMap(\.lines)
+    let lines = try plan("service update --force web").extraLists().flatMap(\.lines)
     #expect(lines.contains { $0.hasPrefix("web: task 1 cannot be placed beside the old task on a") })
     #expect(!lines.contains { $0.includes("closes on") })
   }

@@ -32,12 +32,12 @@ struct RunExperimentCommand: ParsableCommand {
       With --containers real, your own images run on your Docker engine, in real time. The report then shows where \
       they differ from what was inferred, and --describe prints the corrected description.
 
-      Exit status: 0 if it passed, 1 if a threshold was exceeded or the stack is worse than its baseline, 2 if it \
+      Exit status: 0 if it passed, 1 if a threshold was exceeded or the stack is worse than before, 2 if it \
       cannot tell, 64 for an invalid flag or file.
 
       Examples:
         swarmlab experiment -c stack.yml --max-outage 10s --html report.html
-        swarmlab experiment -c stack.yml --baseline baseline.yml --format markdown
+        swarmlab experiment -c stack.yml --against origin/main --format markdown
         swarmlab experiment -c stack.yml --containers real --describe > app.yml
       """)
 
@@ -58,6 +58,9 @@ struct RunExperimentCommand: ParsableCommand {
     if real.areWanted { try validateRealContainers() }
     if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
       throw ValidationError("Give one of --open, --on and --backend.")
+    }
+    if on != nil, command.gate.against != nil {
+      throw ValidationError("The nodes of --on have no git; use --baseline in place of --against.")
     }
     if backend.backend != nil, command.options.describesSimulation {
       throw ValidationError(
@@ -80,7 +83,7 @@ struct RunExperimentCommand: ParsableCommand {
     let input = ExperimentInputReader.ofThisMachine(host)
     do {
       if let open {
-        return try ExperimentRunLabCreator(plans: command.options.makePlans(reading: input), lab: lab)
+        return try ExperimentRunLabCreator(plans: command.makePlans(reading: input), lab: lab)
           .openScenarioAsLab(
             open, seed: UInt64(command.seed))
       }
@@ -118,7 +121,7 @@ struct RunExperimentCommand: ParsableCommand {
     defer { CommandLineIO.showProgress("") }
     if let on {
       let order = RunExperimentShardCommand.ExperimentJobInput(
-        words: command.options.arguments, files: files, seeds: seeds)
+        words: command.planningArguments, files: files, seeds: seeds)
       return try RunExperimentShardCommand.runSeedsAsSwarmJobs(
         order, on: SwarmJobShardRunner(context: on), image: image, shardCount: command.jobs
       ) {
@@ -149,7 +152,7 @@ struct RunExperimentCommand: ParsableCommand {
 
   private func commandLineToOpenRunAsLab(scenario: String, seed: UInt64) -> String {
     if backend.backend != nil { return "" }
-    let arguments = command.options.arguments + ["--open", scenario, "--seed", String(seed)]
+    let arguments = command.planningArguments + ["--open", scenario, "--seed", String(seed)]
     return ([CommandLineIO.program, "experiment"] + arguments.map(\.shellWord)).joined(separator: " ")
   }
 }

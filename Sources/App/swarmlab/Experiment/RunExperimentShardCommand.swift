@@ -1,3 +1,4 @@
+import Experiment
 import ExperimentBackends
 import Applications
 import ArgumentParser
@@ -42,7 +43,7 @@ struct RunExperimentShardCommand: ParsableCommand {
     guard let order = ExperimentJobInput(archived: try Files.read(SwarmJobShardRunner.inputPath)) else { return }
     // For slot 0 the template gives the node's ID.
     let slot = CommandLineIO.environmentVariable("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
-    let plans = try ExperimentDefinitionOptions.parse(order.words).makePlans(
+    let plans = try ExperimentRunOptions.parse(order.words).makePlans(
       reading: ExperimentInputReader(order.files))
     let own = order.seeds.enumerated().filter { $0.offset % order.shards == slot }.map(\.element)
     for (seed, result) in zip(own, ParallelSeedRunner.runPlans(plans, seeds: own, jobs: nil)) {

@@ -1,4 +1,3 @@
-import Harm
 import EngineTypes
 import SimBase
 

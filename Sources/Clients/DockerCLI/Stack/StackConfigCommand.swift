@@ -19,7 +19,7 @@ enum StackConfigCommand {
       call.session.write(YAMLWriter.serialize(makeComposeDocument(file)))
     })
 
-  private static func makeComposeDocument(_ file: MergedStackFile) -> JSON {
+  static func makeComposeDocument(_ file: MergedStackFile) -> JSON {
     func encodeSection(_ entries: SortedMap<String, JSON>, schema record: StackFileMappingSchema) -> JSON {
       YAMLWriter.sortedMapping(entries.map { .init($0.key, canonicalValue($0.value, as: .record(record))) })
     }

@@ -12,6 +12,10 @@ package struct MergedStackDefinition: Sendable {
   package let volumes: SortedMap<String, JSON>
   package let secrets: SortedMap<String, JSON>
   package let configs: SortedMap<String, JSON>
+  /// Why docker refuses one of the services, whose spec then has only its image and ports; nil if it takes them all.
+  package private(set) var refusal: String?
+  /// The files as `docker stack config` prints them.
+  package let document: JSON
   /// The full swarm name of each network, volume, secret and config. The outer key is the file's section, and the inner
   /// key is the object's key in that section.
   private var fullNames: SortedMap<String, SortedMap<String, String>> = [:]
@@ -30,12 +34,18 @@ package struct MergedStackDefinition: Sendable {
     }
     self.name = name
     version = file.version
-    services = try file.services.map { key, entry throws(CLIError) in
-      if let spec = try? converter.makeServiceSpec(name: key, definition: entry) { return (entry, spec.json) }
-      // The deployment reports why docker refuses this service. Its image and ports are needed to get that far.
-      let outline: JSON = ["image": entry["image"], "ports": entry["ports"]]
-      return (entry, try converter.makeServiceSpec(name: key, definition: outline).json)
+    document = StackConfigCommand.makeComposeDocument(file)
+    var converted: [(entry: JSON, spec: JSON)] = []
+    var firstRefusal: String?
+    for (key, entry) in file.services {
+      do { converted.append((entry, try converter.makeServiceSpec(name: key, definition: entry).json)) } catch {
+        firstRefusal = firstRefusal ?? "service \(key): \(error.message.trimmingPrefix("service \(key): "))"
+        let outline: JSON = ["image": entry["image"], "ports": entry["ports"]]
+        converted.append((entry, try converter.makeServiceSpec(name: key, definition: outline).json))
+      }
     }
+    services = converted
+    refusal = firstRefusal
     networks = keyedByFullName(file.networks)
     volumes = keyedByFullName(file.volumes)
     secrets = keyedByFullName(file.secrets)

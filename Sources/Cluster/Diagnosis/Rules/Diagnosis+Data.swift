@@ -96,7 +96,9 @@ extension ObservedService {
 
 extension ObservedTask {
   var hasRun: Bool {
-    containerID != nil && state >= .running && failure?.kind.isAfterStart != false && !endedWhileStarting
+    // A manager rejects a running task whose node no longer meets its constraints.
+    containerID != nil && state >= .running && (failure?.kind.isAfterStart != false || state == .rejected)
+      && !endedWhileStarting
   }
 }
 

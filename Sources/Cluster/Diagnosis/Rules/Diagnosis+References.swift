@@ -224,7 +224,7 @@ extension Diagnosis {
     var remedy = Remedy.advice("Let \(service.name) use port \(right[0]).")
     let setting = service.container.env.first { $0.prefix(before: "=") == reference.variable }?.suffix(after: "=")
     if let variable = reference.variable, let setting, let port = reference.port,
-      CredentialMask(service).masking(setting) == setting
+      CredentialMask(service).masking(setting) == setting, setting.includes("\(reference.host):\(port)")
     {
       let value = setting.replacing("\(reference.host):\(port)", with: "\(reference.host):\(right[0])")
       remedy = service.remedy(.addVariable(variable, value), remedy.advice)

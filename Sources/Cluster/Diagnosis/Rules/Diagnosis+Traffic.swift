@@ -1,3 +1,4 @@
+import ServiceReading
 import ImageCatalog
 import Causes
 import SimBase

@@ -1,4 +1,3 @@
-import ServiceReading
 import EngineTypes
 import SimBase
 import SimSockets
@@ -15,7 +14,10 @@ public enum ReverseProxyKind: Hashable, Sendable {
   ///
   /// If `assumesValidClients` is true, every client is assumed to use TLS and to be authorized. TLS listeners are then
   /// simulated as plain HTTP. Directives that do not choose the upstream never block a request.
-  public func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool = false) -> ProxyConfig? {
+  public func parseConfig(
+    in context: ProgramEnvironment, assumesValidClients: Bool = false,
+    containerLabels: SortedMap<String, SortedMap<String, String>> = [:]
+  ) -> ProxyConfig? {
     let named = context.arguments.compactMap { $0.split(separator: "=").last.map(String.init) }.filter {
       $0.hasPrefix("/")
     }
@@ -28,7 +30,8 @@ public enum ReverseProxyKind: Hashable, Sendable {
     case .caddy: CaddyConfigParser.parseConfig(in: context, assumesValidClients: assumesValidClients)
     case .traefik(let major, _):
       TraefikConfigParser.parseConfig(
-        of: self, in: context, majorVersion: major, assumesValidClients: assumesValidClients)
+        of: self, in: context, majorVersion: major, assumesValidClients: assumesValidClients,
+        containerLabels: containerLabels)
     case .other(let name): ProxyConfig(self, notModelling: "the configuration of \(name)")
     }
   }

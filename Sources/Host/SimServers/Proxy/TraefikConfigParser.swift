@@ -73,7 +73,8 @@ struct TraefikConfigParser {
   private var config: ProxyConfig
 
   static func parseConfig(
-    of kind: ReverseProxyKind, in context: ProgramEnvironment, majorVersion: Int, assumesValidClients: Bool
+    of kind: ReverseProxyKind, in context: ProgramEnvironment, majorVersion: Int, assumesValidClients: Bool,
+    containerLabels: SortedMap<String, SortedMap<String, String>>
   ) -> ProxyConfig {
     if majorVersion < 2 { return ProxyConfig(kind, notModelling: "Traefik 1") }
     let settings: TraefikSettings
@@ -95,8 +96,11 @@ struct TraefikConfigParser {
     let fromFiles = readable.reduce(TraefikSettings()) {
       $0 + TraefikSettings(file: context.readTextFile($1) ?? "", named: $1).section(under: "http")
     }
+    let docker = TraefikDockerProvider(settings: settings.section(under: "providers.docker"))
+    let fixed = containerLabels.reduce(fromFiles) { $0 + docker.dynamicSettings(ofService: $1.key, labels: $1.value) }
     var discovery = TraefikSwarmProvider(
-      kind: kind, settings: settings, fromFiles: fromFiles, assumesValidClients: assumesValidClients)
+      kind: kind, settings: settings, fromFiles: fixed, assumesValidClients: assumesValidClients)
+    discovery.hasContainerLabels = !containerLabels.isEmpty
     discovery.templateFile = files.first { context.readTextFile($0)?.includes("{{") == true }
     var config = discovery.buildConfig(labels: TraefikSettings(), upstreams: [])
     let given = settings.section(under: "providers").entries.filter {

@@ -10,6 +10,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
   let assumesValidClients: Bool
   /// The path of a dynamic configuration file that is a Go template, which the lab does not evaluate.
   var templateFile: String?
+  /// Whether `fromFiles` also has the routes of `TraefikDockerProvider`.
+  var hasContainerLabels: Bool = false
   var nextPoll: Instant?
   /// The response to the services request, held until the tasks response arrives.
   private var services: [UInt8]?
@@ -36,7 +38,8 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       kind, staticSettings: settings, dynamicSettings: fromFiles + labels, upstreams: upstreams,
       assumesValidClients: assumesValidClients)
     let others = settings.section(under: "providers").names.filter {
-      !["swarm", "file", "providersthrottleduration"].contains($0) && !($0 == "docker" && readsSwarm)
+      !["swarm", "file", "providersthrottleduration"].contains($0)
+        && !($0 == "docker" && (readsSwarm || hasContainerLabels))
     }
     // An experiment takes a remote endpoint for a socket proxy in the swarm.
     let isRemote = remoteEndpoint != nil && !assumesValidClients

@@ -1,3 +1,5 @@
+import Capture
+import ServiceReading
 import Applications
 import DockerCLI
 import OSSupport

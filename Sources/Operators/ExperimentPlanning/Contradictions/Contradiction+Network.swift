@@ -52,13 +52,14 @@ extension ExperimentPlan {
     return proxies.contains { !$0.readsServiceLabels || $0.readsContainerLabels }
   }
 
-  /// Reports a route in the labels of a container that may run on another node than Traefik.
+  /// Reports a route in the labels of a container that may run on another node than Traefik, which may be in another stack.
   func routeOnOtherNode(of facts: CatalogedService) -> [Contradiction] {
     let backend = facts.service
     let rules = TraefikRouter.all(in: backend.container.labels).map(\.label)
-    guard let label = rules.first(where: { !backend.spec.annotations.labels.contains($0) }), mayReadContainerLabels
-    else { return [] }
     let proxies = application.facts.values.filter(\.isTraefik).map(\.service)
+    guard let label = rules.first(where: { !backend.spec.annotations.labels.contains($0) }),
+      mayReadContainerLabels || proxies.isEmpty
+    else { return [] }
     if Set((proxies + [backend]).flatMap(cluster.eligibleNodeNames)).count == 1 { return [] }
     return [
       contradiction(
@@ -96,15 +97,5 @@ extension ExperimentPlan {
         "\(service.name) publishes \(port) on every address: a swarm ignores the address in `ports`.",
         remedy: "Publish no port and use an overlay network, or close the port in a firewall in front of the nodes.")
     }
-  }
-}
-
-/// Source: Traefik's documentation of its Docker and Swarm providers.
-extension ProxyRoutes {
-  fileprivate var readsServiceLabels: Bool { providerFlags.contains { $0.includes(".swarm") } }
-
-  fileprivate var readsContainerLabels: Bool {
-    providerFlags.contains { $0.hasPrefix("--providers.docker") }
-      && !providerFlags.contains { $0.includes("swarmmode") }
   }
 }

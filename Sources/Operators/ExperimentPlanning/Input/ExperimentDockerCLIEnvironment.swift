@@ -43,17 +43,21 @@ package final class ExperimentDockerCLIEnvironment: CLIHost {
 
   func composeFilePaths(of stack: ExperimentSpec.Stack) -> [String] { stack.files + (generatedFiles[stack.name] ?? []) }
 
-  package func deploy(_ stack: ExperimentSpec.Stack) throws(ExperimentError) {
-    try runDocker(["stack", "deploy", "--detach"] + composeFilePaths(of: stack).flatMap { ["-c", $0] } + [stack.name])
+  package func deploy(_ stack: ExperimentSpec.Stack, prunes: Bool = false) throws(ExperimentError) {
+    try runDocker(
+      ["stack", "deploy", "--detach", "--prune=\(prunes)"] + composeFilePaths(of: stack).flatMap { ["-c", $0] } + [
+        stack.name
+      ])
   }
 
   /// Runs a docker command. If it fails, throws the last line of its standard error.
   package func runDocker(_ arguments: [String]) throws(ExperimentError) {
     errors = []
     if DockerCommandLine.run(arguments, in: self) == 0 { return }
-    let message = String(decoding: errors, as: UTF8.self).split(separator: "\n").last ?? ""
-    throw .cannotTell("`docker \(arguments.prefix(2).joined(separator: " "))` failed: \(message)")
+    throw .cannotTell("`docker \(arguments.prefix(2).joined(separator: " "))` failed: \(lastError)")
   }
+
+  package var lastError: String { String(String(decoding: errors, as: UTF8.self).split(separator: "\n").last ?? "") }
 
   package func readFile(_ path: String) throws(HostFileError) -> [UInt8] { try readFile(path, as: .archive) }
 

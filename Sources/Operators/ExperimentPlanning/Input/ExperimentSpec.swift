@@ -87,6 +87,7 @@ package struct ExperimentSpec: Sendable {
   package var corrections: [ServiceDescriptionOverride] = []
   /// The services that the experiment neither monitors nor probes, named as the user wrote them.
   var ignoredServices: [String] = []
+  var given: GivenAssumptions = GivenAssumptions()
   /// The override file of each stack, which holds the changes of the remedy that is being tested.
   var overrides: SortedMap<String, ComposeOverrideFile> = [:]
 

@@ -17,6 +17,8 @@ package struct FaultScenario: Sendable {
     case command(String)
     /// Runs the command of a dry run. If it fails, that is a result.
     case docker(PlannedDockerCommand)
+    /// Deploys another plan's stacks in place of the running ones. If docker refuses, that is a result.
+    case deploy(Shared<ExperimentPlan>)
     /// Takes one node down for a minute. It picks a node that holds data, or otherwise the node with the most tasks.
     case temporaryNodeLoss
     /// Drains, reboots and activates each node in turn, waiting for the swarm to settle after each step.
@@ -106,6 +108,9 @@ package struct FaultScenario: Sendable {
     self.namesOneNode = namesOneNode
     self.isDryRun = isDryRun
   }
+
+  /// Shows only whether the stack starts, and which of its entry points answer.
+  package static let noFault: FaultScenario = FaultScenario(name: "no fault", window: .seconds(1))
 
   /// Whether the scenario causes several failures in a row, as a rolling reboot or a storm of random faults does.
   package var isSequence: Bool {

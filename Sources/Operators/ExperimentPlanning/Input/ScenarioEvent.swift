@@ -23,7 +23,7 @@ package enum ScenarioEvent: String, CaseIterable, Comparable, Sendable {
     case .partition: self = .partition
     case .drain: self = .drain
     case .rollingReboot: self = .reboot
-    case .update: self = .update
+    case .update, .deploy: self = .update
     case .fault, .command, .docker: self = .other
     }
   }

@@ -63,7 +63,7 @@ struct StackErrorFormatter {
 
   /// The file and line of the YAML entry that most likely caused the error. Only entries whose key occurs in the error
   /// message are considered. Of those, the one whose key path shares the most words with the message wins.
-  private var locationOfBestMatch: String {
+  var locationOfBestMatch: String {
     let tokens = Set(errorMessage.split { !($0.isLetter || $0.isNumber || "_-".contains($0)) }.map(String.init))
     var best = (score: 0, location: files[0].path)
     func searchForBestMatch(in field: YAMLField, score: Int) {

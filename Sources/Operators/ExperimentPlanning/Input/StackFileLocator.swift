@@ -1,3 +1,5 @@
+import EngineTypes
+import DockerCLI
 import Applications
 import SimBase
 import YAML
@@ -21,6 +23,30 @@ extension ExperimentPlan {
       if depth >= best?.depth ?? 0 { best = (depth, "\(field.file):\(line)") }
     }
     return best?.location
+  }
+
+  /// Returns the file and line of the entry that an error of `docker stack deploy` is most likely about.
+  package func location(ofDockerError message: String) -> String {
+    var keys: [String] = []
+    for stack in stacks.map(\.definition) {
+      for (section, entries) in [("configs", stack.configs), ("secrets", stack.secrets)] {
+        keys += stack.keys(inSection: section).filter { key in
+          let name = stack.fullName(ofKey: key, inSection: section)
+          return [name, entries[name]?["file"].string ?? name].contains { message.includes(" \($0):") }
+        }.flatMap { [section, $0, "file"] }
+      }
+    }
+    let words =
+      keys.isEmpty ? spec.stacks.reduce(message) { $0.replacing($1.name + "_", with: "") } : keys.joined(separator: " ")
+    return StackErrorFormatter(errorMessage: words, files: stackFileTexts, unsetVariables: []).locationOfBestMatch
+  }
+
+  var stackFileTexts: [(path: String, text: String)] {
+    spec.stacks.flatMap(\.files).map { ($0, (try? ExperimentInputReader(files).readUnicodeText($0)) ?? "") }
+  }
+
+  var stackFileRoots: [YAMLField] {
+    stackFileTexts.compactMap { try? YAMLField.parseDocuments(of: $1, file: $0).first }
   }
 
   /// Returns a service's entry in each of its stack's files, as written, with the line of its name.

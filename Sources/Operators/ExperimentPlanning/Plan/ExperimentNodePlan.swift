@@ -9,7 +9,7 @@ import World
 
 /// The nodes to create for an experiment, with the host names and labels that the stacks' placement constraints need.
 package struct ExperimentNodePlan: Sendable {
-  package struct Node: Sendable {
+  package struct Node: Sendable, Equatable {
     package var name: String
     package let isManager: Bool
     package var labels: SortedMap<String, String> = [:]
@@ -49,7 +49,7 @@ package struct ExperimentNodePlan: Sendable {
       + (0..<spec.workers).map { Node(name: "worker\($0 + 1)", isManager: false) }
     let onManager = [try? PlacementConstraint("node.role == manager")].compactMap { $0 }
     let rules = services.map { service in
-      let own = Self.constraints(of: service)
+      let own = service.constraints
       return managerServices.contains(service.name) && !own.contains { $0.key == "node.role" } ? own + onManager : own
     }
     let firstNames = nodes.map(\.name)
@@ -121,7 +121,7 @@ package struct ExperimentNodePlan: Sendable {
 
   /// Returns the names of the nodes that meet a service's constraints.
   package func eligibleNodeNames(for service: StackService) -> [String] {
-    let rules = Self.constraints(of: service)
+    let rules = service.constraints
     return nodes.filter { node in
       !node.isDown && node.availability != "drain" && rules.allSatisfy { $0.isSatisfied(byPlannedNode: node) }
     }.map(\.name)
@@ -131,22 +131,15 @@ package struct ExperimentNodePlan: Sendable {
     service.spec.mode == .global ? eligibleNodeNames(for: service).count : service.replicas
   }
 
-  private static func constraints(of service: StackService) -> [PlacementConstraint] {
-    (service.spec.task.placement?.constraints ?? []).compactMap { try? PlacementConstraint($0) }
-  }
-
   /// Returns for each service on how many nodes it needs its labels. A global service that must run only once is pinned
   /// to one node by its label, so the other services with that label make do with that node.
   private static func labelledNodeCounts(for services: [StackService], corrections: [ServiceDescriptionOverride])
     -> [Int]
   {
-    func labelRules(of service: StackService) -> [String] {
-      constraints(of: service).filter { $0.op == .equal && $0.label != nil }.map { "\($0.key)=\($0.value)" }
-    }
-    let global = services.filter { $0.spec.mode == .global && !labelRules(of: $0).isEmpty }
-    let pinning = global.filter { $0.isSingleWriter(correctedBy: corrections) }.map { Set(labelRules(of: $0)) }
+    let global = services.filter { $0.spec.mode == .global && !$0.requiredLabels.isEmpty }
+    let pinning = global.filter { $0.isSingleWriter(correctedBy: corrections) }.map { Set($0.requiredLabels) }
     return services.map { service in
-      let isPinned = pinning.contains { $0.isSubset(of: labelRules(of: service)) }
+      let isPinned = pinning.contains { $0.isSubset(of: service.requiredLabels) }
       let needsSeveralNodes = service.spec.mode != .global && (service.spec.task.placement?.maxReplicas ?? 0) > 0
       if isPinned, !needsSeveralNodes { return 1 }
       return service.spec.mode == .global ? .max : service.replicas

@@ -1,3 +1,6 @@
+import SimServers
+import EngineTypes
+import Crypto
 import Applications
 import ClusterControl
 import EngineTypes
@@ -19,6 +22,28 @@ extension ExperimentPlan {
   package func copyBindSources(to backend: any ExperimentBackend) throws(ExperimentError) {
     for node in backend.firstNodeNames where !supplies.files.isEmpty {
       do { try backend.applyFileChanges(supplies.files, toNode: node) } catch { throw .cannotTell("\(error)") }
+    }
+  }
+
+  /// Creates the external networks, secrets and configs that the swarm lacks.
+  package func createExternalObjects(on backend: any ExperimentBackend, at manager: HostID) throws(ExperimentError) {
+    let data = JSON.string(Base64.encode(PlaceholderFile.contents))
+    let objects: [(kind: String, names: [String], field: JSON.Field)] = [
+      ("networks", supplies.networks, .init("Driver", "overlay")), ("secrets", supplies.secrets, .init("Data", data)),
+      ("configs", supplies.configs, .init("Data", data)),
+    ]
+    for (kind, names, field) in objects where !names.isEmpty {
+      let existing = try backend.callEngineAPI(method: "GET", path: "/" + kind, at: manager).array?.map {
+        $0["Name"].string ?? $0["Spec"]["Name"].string
+      }
+      for name in names where existing?.contains(name) != true {
+        // An object with a stack's prefix comes from an earlier deployment of that stack.
+        let labels = spec.stacks.filter { name.hasPrefix($0.name + "_") }.prefix(1).map {
+          JSON.Field(StackService.stackLabel, .string($0.name))
+        }
+        let body = JSON.object([.init("Name", .string(name)), .init("Labels", .object(labels)), field])
+        try backend.callEngineAPI(method: "POST", path: "/\(kind)/create", body: body, at: manager)
+      }
     }
   }
 

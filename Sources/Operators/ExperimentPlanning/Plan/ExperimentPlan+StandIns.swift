@@ -49,6 +49,7 @@ extension ExperimentPlan {
       }
       let signIns = (application.routes[name]?.routes ?? []).compactMap(\.signIn)
       behavior.signInHosts = Set(signIns.filter { !application.ignored.contains($0.service) }.map(\.host)).sorted()
+      behavior.containerLabels = application.routes[name]?.containerLabels ?? [:]
       behaviors[name] = behavior
     }
     return behaviors
@@ -71,6 +72,9 @@ extension ExperimentPlan {
       guard let signIn = route.signIn?.service, !application.ignored.contains(signIn) else { continue }
       let line = "the proxy passes requests on to \(route.backend) only while \(signIn) signs them in"
       if !lines.contains(line) { lines.append(line) }
+    }
+    for (name, routes) in application.routes where !routes.containerLabels.isEmpty && cluster.nodes.count > 1 {
+      lines.append("\(name) sees the containers of all nodes, which is true only with --managers 1 --workers 0")
     }
     let optional = application.services.filter { !$0.value.isCritical }.map(\.key)
     if !optional.isEmpty {

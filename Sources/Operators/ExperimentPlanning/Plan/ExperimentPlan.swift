@@ -1,3 +1,4 @@
+import Workloads
 import Applications
 import Causes
 import DockerCLI
@@ -14,13 +15,13 @@ package struct ExperimentPlan: Sendable {
   package let spec: ExperimentSpec
   package let cluster: ExperimentNodePlan
   package let images: StandInImagePlan
-  package private(set) var scenarios: [FaultScenario] = []
+  package var scenarios: [FaultScenario] = []
   /// Whether the experiment runs on real engines, with real images.
   package let isReal: Bool
   /// The captured swarm from which runs start; nil if they start from new nodes.
   package let restore: RestorePlan?
   /// The images, programs and outside servers of the simulated cluster.
-  package private(set) var catalog: ImagePersonaCatalog
+  package internal(set) var catalog: ImagePersonaCatalog
   package let application: ApplicationDescription
   package let supplies: StackPrerequisites
   package let suppliedProxy: GeneratedTraefikStack?
@@ -36,14 +37,13 @@ package struct ExperimentPlan: Sendable {
   package let unmeasured: [String]
   /// Says that the image lock does not fit the images in use; nil if it does, or there is none.
   package let staleLockMessage: String?
-  /// The Compose file version of each stack.
-  private let versions: SortedMap<String, String>
+  let stacks: [LoadedStack]
   /// Whether an `env_file` is missing, which may have set any variable.
   let lacksEnvFile: Bool
   /// The host names of jobs and of services without replicas.
   let idleHostNames: [String]
   let files: RecordedExperimentInput
-  private let substitutes: SortedMap<String, [UInt8]>
+  var substitutes: SortedMap<String, [UInt8]>
   private let generatedFiles: SortedMap<String, [String]>
 
   package init(_ spec: ExperimentSpec, _ input: ExperimentInputReader, isReal: Bool = false) throws(ExperimentError) {
@@ -65,7 +65,8 @@ package struct ExperimentPlan: Sendable {
     var later: [LoadedStack] = []
     for stack in spec.stacks { deployed.append(try LoadedStack(stack, in: host, reading: input)) }
     for stack in spec.laterStacks { later.append(try LoadedStack(stack, in: host, reading: input)) }
-    versions = SortedMap(deployed.map { ($0.definition.name, $0.definition.version) })
+    if let refusal = (deployed + later).lazy.compactMap(\.refusal).first { throw .badInput(refusal) }
+    stacks = deployed
 
     let written = deployed.flatMap(\.services)
     let own =
@@ -78,19 +79,22 @@ package struct ExperimentPlan: Sendable {
       return cataloged
     }
     suppliedProxy =
-      isReal || restore != nil || facts.contains(where: \.isTraefik)
+      isReal || restore != nil || spec.given.isRehearsal || facts.contains(where: \.isTraefik)
       ? nil : GeneratedTraefikStack(for: own.filter(\.keepsRunning))
     if let suppliedProxy { facts += try suppliedProxy.loadProxyServices(in: host, reading: input) }
     let plannedServices = spec.plannedServices.map { StackService($0, folder: ExperimentInputReader.capturedFolder) }
     let all = own + later.flatMap(\.services) + plannedServices
     let managerServices = facts.filter(\.needsManager).map(\.service.name)
     let cluster =
-      if let restore { try ExperimentNodePlan(spec, captured: restore.nodes, services: all) } else {
+      if let given = spec.given.cluster { given } else if let restore {
+        try ExperimentNodePlan(spec, captured: restore.nodes, services: all)
+      } else {
         try ExperimentNodePlan(spec, services: all, managerServices: managerServices, supplies: !isReal)
       }
-    let application = try ApplicationDescription(
+    var application = try ApplicationDescription(
       of: facts, corrections: spec.corrections, ignoring: spec.ignoredServices,
       hasStatedStartup: spec.mayOverrideStartupTime, taskCount: cluster.taskCount, reading: input)
+    application.replaceDescriptions(with: spec.given.descriptions)
     self.cluster = cluster
     self.application = application
     services = own.filter { $0.keepsRunning && !application.ignored.contains($0.name) }.map(\.name).sorted()
@@ -99,7 +103,7 @@ package struct ExperimentPlan: Sendable {
     }
 
     let entryPoints = try EntryPointProbePlan(of: application, spec: spec)
-    probes = entryPoints.probes
+    probes = spec.given.isRehearsal ? [] : entryPoints.probes
     probesByName = Dictionary(entryPoints.probes.map { ($0.name, $0) }) { first, _ in first }
     unmeasured = entryPoints.unmeasured
     supplies = StackPrerequisites(
@@ -126,6 +130,10 @@ package struct ExperimentPlan: Sendable {
     assumptions = stackNotes + applicationAssumptions + cluster.assumptions + supplies.assumptions + pluginNotes
     assumptions += host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" } + images.assumptions
     assumptions += facts.filter(images.followsDeclarations).compactMap(\.healthCheckAssumption)
+    for image in facts.compactMap(\.imageFacts) {
+      guard let locked = image.assumedFrom else { continue }
+      assumptions.append("\(image.reference.familiar) declares what the lock has for \(locked.familiar)")
+    }
     assumptions += unset.map { "the variable \($0) is not set, so it has its default or is empty" }
     gaps = own.filter { !$0.keepsRunning }.map { "\($0.name) is a job or has no replicas, and is not watched" }
     gaps += application.ignored.map { "\($0) is ignored" } + entryPoints.gaps
@@ -133,6 +141,9 @@ package struct ExperimentPlan: Sendable {
     gaps += facts.compactMap { fact in fact.known.note.map { "\(fact.service.name): \($0.dropLast())" } }
     try chooseScenarios()
   }
+
+  /// Whether another plan is deployed over this one.
+  package var isRehearsal: Bool { spec.given.isRehearsal }
 
   /// The settings with which the swarm is initialised, as fields of `POST /swarm/init`.
   package var initSettings: [JSON.Field] { restore?.initSettings ?? [] }
@@ -150,7 +161,7 @@ package struct ExperimentPlan: Sendable {
   }
 
   package func emptyOverrideFile(forStack name: String) -> ComposeOverrideFile {
-    ComposeOverrideFile(version: versions[name] ?? "3")
+    ComposeOverrideFile(version: stacks.first { $0.definition.name == name }?.definition.version ?? "3")
   }
 
   /// Returns a copy of this plan that runs the given scenarios. The changes are applied to its stacks.
@@ -159,6 +170,8 @@ package struct ExperimentPlan: Sendable {
     -> ExperimentPlan
   {
     var changed = spec
+    // Given nodes have no label for a new constraint.
+    if changes.contains(where: \.change.movesTasks) { changed.given.cluster = nil }
     // The nodes keep their labels. Otherwise a second replica would get a guessed label on a second node.
     changed.labels =
       restore != nil

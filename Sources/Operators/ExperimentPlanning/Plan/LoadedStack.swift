@@ -13,6 +13,8 @@ struct LoadedStack: Sendable {
   /// The variables that the files use and that are not set.
   let unsetVariables: [String]
   let services: [StackService]
+  /// Why docker refuses one of the services, with its file and line; nil if it takes them all.
+  let refusal: String?
 
   init(_ stack: ExperimentSpec.Stack, in host: ExperimentDockerCLIEnvironment, reading input: ExperimentInputReader)
     throws(ExperimentError)
@@ -36,7 +38,8 @@ struct LoadedStack: Sendable {
           .message(reading: host))
     }
     services = Self.services(of: definition, folder: folder)
-    let locator = StackErrorFormatter(errorMessage: "", files: texts, unsetVariables: [])
+    let locator = StackErrorFormatter(errorMessage: definition.refusal ?? "", files: texts, unsetVariables: [])
+    refusal = definition.refusal == nil || texts.isEmpty ? nil : locator.message(reading: host)
     unsetVariables = host.unsetVariables.filter { locator.sourceLocation(ofVariable: $0) != nil }
   }
 

@@ -45,9 +45,13 @@ package struct StackPrerequisites: Sendable {
     func names(of objects: [JSON]?) -> [String] {
       (objects ?? []).compactMap { $0["Name"].string ?? $0["Spec"]["Name"].string }
     }
+    // A stack makes its default network only for a service that uses it, and unless it calls that network external.
+    let defaults = stacks.filter { stack in
+      stack.services.contains { $0.privateNetworks.contains(stack.definition.name + "_default") }
+    }
     networks = externalObjects(
       in: \.networks,
-      excluding: ["host", "bridge", "none", "ingress"] + descriptions.map { $0.name + "_default" }
+      excluding: ["host", "bridge", "none", "ingress"] + defaults.map { $0.definition.name + "_default" }
         + names(of: captured?.networks))
     secrets = externalObjects(in: \.secrets, excluding: names(of: captured?.secrets))
     configs = externalObjects(in: \.configs, excluding: names(of: captured?.configs))

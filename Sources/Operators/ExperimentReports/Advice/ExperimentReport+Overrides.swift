@@ -77,7 +77,7 @@ extension ExperimentReport {
   private func remainingFailures(afterApplying findings: [ExperimentFinding], simulate: PlanSimulator) -> [String] {
     if let comparison {
       let uncured = comparison.regressions.filter { regression in
-        !findings.contains { regression.sighting?.finding.hasSameCause(as: $0) == true }
+        !findings.contains { regression.finding?.hasSameCause(as: $0) == true }
       }
       return uncured.map(\.text)
     }

@@ -1,3 +1,6 @@
+import Causes
+import DockerCLI
+import EngineTypes
 import Applications
 import ExperimentPlanning
 import SimBase
@@ -5,26 +8,39 @@ import YAML
 
 /// Reads and writes a baseline's YAML.
 extension Baseline {
-  private static let format: Int = 1
+  private static let newestFormat: Int = 2
 
   package var yaml: String {
     var lines = [
       "# The weaknesses that `swarmlab experiment --baseline FILE` accepts. Say why under `reason`.",
       "# `--write-baseline FILE` writes this file anew, and keeps the reasons.",
-      "baseline: \(Self.format)", weaknesses.isEmpty ? "accepted: []" : "accepted:",
+      "baseline: \(stacks == nil ? 1 : Self.newestFormat)", weaknesses.isEmpty ? "accepted: []" : "accepted:",
     ]
     lines += weaknesses.values.flatMap(\.yamlLines)
     lines += ["", "# The stack as it was."]
-    lines += Self.section("entry-points", of: entryPoints)
-    if !brokenEntryPoints.isEmpty { lines.append("broken-entry-points: " + yamlFlowList(brokenEntryPoints)) }
-    lines += Self.section("experiment", of: experiment) + ["services:"]
+    lines += Self.section("entry-points", of: interface.entryPoints)
+    if !interface.brokenEntryPoints.isEmpty {
+      lines.append("broken-entry-points: " + yamlFlowList(interface.brokenEntryPoints))
+    }
+    return (lines + (stacks.map(self.lines(of:)) ?? linesOfFormat1)).map { $0 + "\n" }.joined()
+  }
+
+  private func lines(of stacks: StoredStacks) -> [String] {
+    let documents = YAMLWriter.serialize(["stacks": .object(stacks.documents.map { JSON.Field($0.key, $0.value) })])
+    return ["found:"] + found.map { "  - " + yamlScalar($0) } + ["ports:"]
+      + interface.ports.flatMap { Self.section($0.key, of: $0.value) }.map { "  " + $0 }
+      + Self.section("files", of: stacks.files) + [documents + "end: true"]
+  }
+
+  private var linesOfFormat1: [String] {
+    var lines = Self.section("experiment", of: experiment) + ["services:"]
     for (name, service) in services {
-      let ports = service.listens.map { "\($0.key)=\($0.value)" }
+      let ports = (interface.ports[name] ?? [:]).map { "\($0.key)=\($0.value)" }
       let lists = [("needs", service.needs), ("names", service.names), ("data", service.data), ("listens", ports)]
       lines += Self.section(name, of: service.settings).map { "  " + $0 }
       lines += lists.filter { !$0.1.isEmpty }.map { "    \($0.0): \(yamlFlowList($0.1))" }
     }
-    return lines.map { $0 + "\n" }.joined()
+    return lines
   }
 
   private static func section(_ title: String, of entries: SortedMap<String, String>) -> [String] {
@@ -34,11 +50,16 @@ extension Baseline {
   package init(file path: String, reading input: ExperimentInputReader) throws(ExperimentError) {
     let text = try input.readUnicodeText(path)
     do throws(YAMLFileError) {
+      let lines = text.split(whereSeparator: \.isNewline).map { $0.trimmed() }
+      if lines.contains("baseline: \(Self.newestFormat)"), !lines.contains("end: true") {
+        throw YAMLFileError(
+          path, line: nil, "it is truncated, as its last line `end: true` is missing. Restore it from git.")
+      }
       let documents = try YAMLField.parseDocuments(of: text, file: path)
       guard documents.count == 1, let format = documents[0]["baseline"] else {
         throw YAMLFileError(path, line: nil, "this is not a baseline; --write-baseline with a new file makes one.")
       }
-      guard try format.intValue(in: 1...1_000_000) == Self.format else {
+      guard try format.intValue(in: 1...1_000_000) <= Self.newestFormat else {
         throw format.validationError("this format needs a newer swarmlab.")
       }
       try self.init(documents[0])
@@ -46,23 +67,45 @@ extension Baseline {
   }
 
   private init(_ root: YAMLField) throws(YAMLFileError) {
-    let keys = ["baseline", "accepted", "entry-points", "broken-entry-points", "experiment", "services"]
+    let keys = [
+      "baseline", "accepted", "entry-points", "broken-entry-points", "found", "ports", "files", "stacks", "end",
+    ]
+    var stored = StoredStacks()
     for (key, value) in try root.pairs() {
       switch key {
-      case "baseline": break
+      case "baseline", "end": break
       case "accepted":
         for element in try value.elements() {
           let weakness = try Weakness(element)
           weaknesses[weakness.id] = weakness
         }
-      case "entry-points": entryPoints = SortedMap(try value.keyValueStrings().map { ($0.key, $0.value) })
-      case "broken-entry-points": brokenEntryPoints = try value.stringValues()
-      case "experiment": experiment = SortedMap(try value.keyValueStrings().map { ($0.key, $0.value) })
-      case "services": for (name, entry) in try value.pairs() { services[name] = try Service(entry) }
+      case "entry-points": interface.entryPoints = try value.textMap()
+      case "broken-entry-points": interface.brokenEntryPoints = try value.stringValues()
+      case "found": found = try value.stringValues()
+      case "ports": for (name, ports) in try value.pairs() { interface.ports[name] = try ports.textMap() }
+      case "files": stored.files = try value.textMap()
+      case "stacks": for (name, stack) in try value.pairs() { stored.documents[name] = try? JSON(stack.node) }
+      case "experiment": experiment = try value.textMap()
+      case "services":
+        for (name, entry) in try value.pairs() {
+          services[name] = try Service(entry)
+          interface.ports[name] = try entry["listens"]?.textMap()
+        }
       default: throw value.unknownKeyError(validKeys: keys)
       }
     }
-    if services.isEmpty { throw root.validationError("`services` is missing, so the file is not whole.") }
+    stacks = stored.documents.isEmpty ? nil : stored
+    let named = weaknesses.values.map(\.service).filter { !$0.isEmpty }
+    // The services are in the order of their names.
+    if stacks == nil, services.keys.last.map({ last in named.contains { $0 > last } }) ?? true {
+      throw root.validationError("a service is missing at its end, so the file is not whole. Restore it from git.")
+    }
+  }
+}
+
+extension YAMLField {
+  fileprivate func textMap() throws(YAMLFileError) -> SortedMap<String, String> {
+    SortedMap(try keyValueStrings().map { ($0.key, $0.value) })
   }
 }
 
@@ -73,7 +116,7 @@ extension Baseline.Service {
       case "needs": needs = try value.stringValues()
       case "names": names = try value.stringValues()
       case "data": data = try value.stringValues()
-      case "listens": listens = SortedMap(try value.keyValueStrings().map { ($0.key, $0.value) })
+      case "listens": break
       default: settings[key] = try value.stringValue()
       }
     }
@@ -108,6 +151,12 @@ extension Baseline.Weakness {
       }
     }
     if kind.isEmpty { throw field.validationError("`weakness` is missing.") }
+    let name = String(kind.trimmingPrefix(Self.contradictionPrefix))
+    if Cause.Kind(rawValue: name) != nil { return }
+    let meant = closestMatch(to: name, among: Cause.Kind.allCases.map(\.rawValue))
+    throw field.validationError(
+      "\(kind) is an unknown kind of weakness. "
+        + (meant.map { "Did you mean \($0)?" } ?? "Correct it, or use a newer swarmlab."))
   }
 
   private mutating func readOutages(_ field: YAMLField) throws(YAMLFileError) {

@@ -8,14 +8,13 @@ import World
 /// What a team has accepted about a stack: its description and its weaknesses. A later experiment fails only for what is
 /// new or worse. docs/reference/baselines.md has the rules and the file's format.
 package struct Baseline: Sendable {
+  /// What format 1 has of a service.
   struct Service: Sendable {
     var needs: [String] = []
     /// Those of `needs` that its variables name. The others are guessed from less.
     var names: [String] = []
     /// What its stored data depends on: volumes, folders, constraints and a database's major version.
     var data: [String] = []
-    /// The port on which each other service, and each of its own settings, expects it.
-    var listens: SortedMap<String, String> = [:]
     /// The settings that decide how the service meets a fault, by their names in a stack file or a description.
     var settings: SortedMap<String, String> = [:]
   }
@@ -31,7 +30,7 @@ package struct Baseline: Sendable {
   struct Weakness: Sendable {
     /// Empty for a weakness of the whole swarm.
     var service: String
-    /// The raw value of a `Cause.Kind`. A later build may know more of them.
+    /// The raw value of a `Cause.Kind`.
     var kind: String
     /// The longest outage for each kind of event.
     var outages: SortedMap<ScenarioEvent, OutageLength> = [:]
@@ -46,13 +45,16 @@ package struct Baseline: Sendable {
   }
 
   var weaknesses: SortedMap<String, Weakness> = [:]
-  /// The service behind each probe that worked.
-  var entryPoints: SortedMap<String, String> = [:]
-  /// The ports and routes that failed before any fault.
-  var brokenEntryPoints: [String] = []
-  /// The settings of the experiment itself.
+  package internal(set) var interface: StackInterface = StackInterface()
+  /// The stacks as they were; nil in format 1, which a captured swarm still gets.
+  package internal(set) var stacks: StoredStacks?
+  /// The IDs of the weaknesses as they were written. They show which ones a person has added or deleted since.
+  var found: [String] = []
+  /// In format 1, the settings of the experiment itself.
   var experiment: SortedMap<String, String> = [:]
   var services: SortedMap<String, Service> = [:]
+
+  package var weaknessCount: Int { weaknesses.count }
 
   init() {}
 
@@ -60,7 +62,7 @@ package struct Baseline: Sendable {
   init(of report: ExperimentReport) {
     let plan = report.plans[0]
     experiment = plan.recordedSettings
-    let ports = plan.expectedPorts
+    interface = StackInterface(of: plan, runs: report.sections.flatMap(\.runs))
     for name in plan.services {
       let needs = plan.application[name].needs.sorted()
       let hosts = plan.application.facts[existing: name].service.namedHosts.map(\.host)
@@ -68,15 +70,10 @@ package struct Baseline: Sendable {
         plan.application.facts[existing: $0].service.hostNames.contains(where: hosts.contains)
       }
       services[name] = Service(
-        needs: needs, names: names, data: plan.recordedData(of: name), listens: ports[name] ?? [:],
+        needs: needs, names: names, data: plan.recordedData(of: name),
         settings: plan.recordedSettings(of: name))
     }
-    let measured = Set(report.sections.flatMap(\.ports).map(\.name))
-    let working = plan.probes.filter { measured.contains($0.name) }
-    for probe in working { entryPoints[probe.name] = probe.routedTo ?? probe.service }
-    if !report.unmeasured.isEmpty {
-      brokenEntryPoints = Set(plan.probes.map(\.displayName)).subtracting(working.map(\.displayName)).sorted()
-    }
+    let working = interface.entryPoints.keys.compactMap { plan.probesByName[$0] }
     for contradiction in report.contradictions.map(\.contradiction) where contradiction.isCertain {
       let weakness = Weakness(contradiction)
       weaknesses[weakness.id] = weakness
@@ -100,13 +97,39 @@ package struct Baseline: Sendable {
       throw .cannotTell("no baseline is written, as the stack does not work: \(reason)")
     }
     self.init(of: report)
-    guard let earlier else { return }
-    for (id, weakness) in earlier.weaknesses {
+    stacks = report.plans[0].restore == nil ? StoredStacks(of: report.plans[0]) : nil
+    for (id, weakness) in earlier?.weaknesses ?? [:] {
       if weaknesses.contains(id) {
         weaknesses[existing: id].reason = weakness.reason
-      } else if weakness.wasFoundByFault, isUnchanged(weakness.service, since: earlier) {
+      } else if let earlier, weakness.wasFoundByFault,
+        earlier.stacks.map({ $0.documents == stacks?.documents }) ?? isUnchanged(weakness.service, since: earlier)
+      {
         weaknesses[id] = weakness
       }
+    }
+    found = weaknesses.keys
+  }
+
+  /// Returns a sentence for each reason that a later baseline no longer has.
+  package func reasons(missingIn later: Baseline) -> [String] {
+    weaknesses.values.filter { !$0.reason.isEmpty && !later.weaknesses.contains($0.id) }.map {
+      "The weakness \($0.kind) of \($0.service.isEmpty ? "the swarm" : $0.service) is gone, and with it the reason: \($0.reason)"
+    }
+  }
+
+  /// A weakness that a person has added to the file is accepted, and one that they have deleted no longer is.
+  package func applyEdits(to result: inout GateResult, of report: ExperimentReport) {
+    let added = result.regressions.filter { regression in
+      let id =
+        regression.finding.map { Weakness($0.cause).id }
+        ?? "\(regression.service) \(Weakness.contradictionPrefix)\(regression.kind ?? "")"
+      return weaknesses.contains(id) && !found.contains(id)
+    }
+    result.accept(added.compactMap(\.key))
+    let deleted = found.filter { !weaknesses.contains($0) }
+    if deleted.isEmpty { return }
+    result.regressions += Baseline(of: report).weaknesses.values.filter { deleted.contains($0.id) }.map {
+      GateResult.Regression(kind: $0.kind, service: $0.service, text: "No longer accepted: " + $0.evidence)
     }
   }
 
@@ -117,7 +140,7 @@ package struct Baseline: Sendable {
 
 extension Baseline.Weakness {
   /// Sets a contradiction's kind apart from the same kind as the result of a fault.
-  private static let contradictionPrefix: String = "always-"
+  static let contradictionPrefix: String = "always-"
 
   init(_ cause: Cause) {
     self.init(service: cause.subject.service, kind: cause.kind.rawValue, evidence: cause.evidence)

@@ -1,3 +1,5 @@
+import Harm
+import Applications
 import OSSupport
 import Scenarios
 import SimBase

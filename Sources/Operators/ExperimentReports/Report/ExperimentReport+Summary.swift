@@ -35,8 +35,9 @@ extension ExperimentReport {
   var verdictLine: String {
     switch verdict {
     case .failed where dryRun != nil: conclusion.summary
-    case .failed where comparison != nil: "Failed: the stack is worse than its baseline."
-    case .passed where comparison != nil: "Passed: nothing is new or worse than the baseline."
+    case .failed where comparison != nil: "Failed: the stack is worse than \(comparison?.revision ?? "its baseline")."
+    case .passed where comparison != nil:
+      "Passed\(startErrors.isEmpty ? "" : ", although a service cannot start"): nothing is new or worse than \(comparison?.revision ?? "the baseline")."
     case .failed where !breachesWithoutFault.isEmpty: "Failed: the stack is wrong without any fault."
     case .failed:
       "Failed: \(sections.count { $0.verdict == .failed }) of \(formatCount(sections.count, noun: "scenario")) broke a threshold."
@@ -73,8 +74,9 @@ extension ExperimentReport {
   var openingSentences: [String] {
     if let dryRun { return dryRun.overview + (dryRun.commandError == nil ? conclusion.reasons : []) }
     if let comparison, verdict != .cannotTell {
-      let accepted = "The baseline accepts \(formatCount(comparison.baseline.weaknesses.count, noun: "finding"))."
-      return verdict == .passed ? [accepted] : comparison.regressions.prefix(Self.openingLimit).map(\.text)
+      if verdict == .failed { return comparison.regressions.prefix(Self.openingLimit).map(\.text) + comparison.notes }
+      let accepted = "The baseline accepts \(formatCount(comparison.acceptedCount, noun: "finding"))."
+      return startErrors + (comparison.revision == nil ? [accepted] : []) + comparison.notes
     }
     var seen: Set<String> = []
     let worst = noticedCauses.map(userImpactMessage).filter { seen.insert($0).inserted }

@@ -42,7 +42,9 @@ extension ExperimentReport {
     "Requests lost and the time to full strength are those of the worst seed. > marks an outage that did not end."
 
   package var text: String {
-    var parts = [([headline] + (dryRun?.overview ?? [])).joined(separator: "\n")]
+    var parts = [
+      ([headline] + (dryRun?.overview ?? comparison.map { startErrors + $0.notes } ?? [])).joined(separator: "\n")
+    ]
     func formatList(title: String, lines: [String]) -> [String] {
       lines.isEmpty ? [] : [([title] + lines).joined(separator: "\n  ")]
     }

@@ -123,8 +123,8 @@ package struct ExperimentReport {
   package var dryRun: DryRunSummary?
   /// What cannot work in the stack files even without a fault, with the name of its variant.
   let contradictions: [(variant: String, contradiction: Contradiction)]
-  /// The differences from a baseline, which then decide the verdict.
-  var comparison: BaselineComparison?
+  /// The differences from the stack's previous version, which then decide the verdict.
+  var comparison: GateResult?
 
   /// Aggregates the results of all seeds into a report. `command` maps a scenario's title and a seed to the command
   /// line that opens that run as a lab.
@@ -186,7 +186,7 @@ package struct ExperimentReport {
 
   /// The reasons for a failure that belong to no scenario.
   var breachesWithoutFault: [String] {
-    if let comparison { return comparison.regressions.filter { $0.sighting == nil }.map(\.text) }
+    if let comparison { return comparison.regressions.filter { $0.run == nil }.map(\.text) }
     return hasThreshold ? contradictionLines(certain: true) : []
   }
 
@@ -215,16 +215,15 @@ package struct ExperimentReport {
   func extraLists(isBrief: Bool = false) -> [(title: String, lines: [String])] {
     let own =
       dryRun.map { lists(of: $0, isBrief: isBrief) } ?? (realPrograms?.sections ?? []).map { ($0.title, $0.lines) }
-    let warnings = [
-      ("Also new or worse", Array(comparison?.regressions.map(\.text).dropFirst(Self.openingLimit) ?? [])),
-      ("Better than the baseline", comparison?.improvements ?? []),
-      ("Not in the baseline, but seen by chance or needed by no user", comparison?.chanceFindings ?? []),
-      (
-        "Wrong without any fault",
-        contradictionLines(certain: true).filter { comparison == nil || !breachesWithoutFault.contains($0) }
-      ), ("Doubts", contradictionLines(certain: false)),
-      (ExperimentPlan.engineVersionTitle, engineVersionWarnings),
-    ]
+    let told = comparison == nil ? [] : breachesWithoutFault + (verdict == .passed ? startErrors : [])
+    let warnings =
+      (comparison?.lists(after: Self.openingLimit) ?? []) + [
+        (
+          "Wrong without any fault",
+          contradictionLines(certain: true).filter { line in !told.contains { $0.hasPrefix(line) } }
+        ), ("Doubts", contradictionLines(certain: false)),
+        (ExperimentPlan.engineVersionTitle, engineVersionWarnings),
+      ]
     return warnings.filter { !$0.1.isEmpty } + own
   }
 

@@ -24,13 +24,14 @@ struct HarmRecorder {
   ) {
     self.application = application
     start = steady.view
-    ledgerOfTasks = DataLedger(holders: [], dataUse: application.dataUse)
+    func dataUse(of spec: ServiceSpec) -> DataUse? { application.dataUse(of: spec, trustsName: !isDryRun) }
+    ledgerOfTasks = DataLedger(holders: [], dataUse: dataUse)
     guard isDryRun || application.services.contains(where: { $0.value.state == .data }) else { return }
     if let store = leader.flatMap(backend.store(ofLeader:)) {
-      watcher = ContainerWatcher(from: store, nodeNames: steady.nodeNames, dataUse: application.dataUse)
+      watcher = ContainerWatcher(from: store, nodeNames: steady.nodeNames, dataUse: dataUse)
       sample(backend)
     } else {
-      ledgerOfTasks = DataLedger(holders: start.runningContainers, dataUse: application.dataUse)
+      ledgerOfTasks = DataLedger(holders: start.runningContainers, dataUse: dataUse)
       ledgerOfTasks.observe(start.runningContainers)
     }
     if isDryRun { before = HarmRecord(from: start, to: start, observed: ledger.losses) }
@@ -70,11 +71,13 @@ struct HarmRecorder {
 }
 
 extension ApplicationDescription {
-  /// A service that a command creates has no description.
-  fileprivate func dataUse(of spec: ServiceSpec) -> DataUse? {
-    guard services.contains(spec.name) else { return DataUse(catalogued: spec) }
-    guard services[existing: spec.name].state == .data else { return nil }
-    let description = self[spec.name]
+  /// A service that a command creates has no description. Without `trustsName`, its name says nothing of its data.
+  fileprivate func dataUse(of spec: ServiceSpec, trustsName: Bool) -> DataUse? {
+    guard var description = services[spec.name] else { return DataUse(catalogued: spec) }
+    if !trustsName, description.evidence[.state]?.kind != .stated {
+      description = facts[existing: spec.name].descriptionWithoutName ?? description
+    }
+    guard description.state == .data else { return nil }
     let scopes = description.paths.flatMap(facts[existing: spec.name].service.container.mounts(holding:)).map(\.scope)
     let narrowest = StorageScope.allCases.first(where: scopes.contains) ?? .task
     return DataUse(

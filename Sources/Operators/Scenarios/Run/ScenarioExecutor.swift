@@ -95,7 +95,7 @@ final class ScenarioExecutor {
     result.seed = seed
     result.performedSteps = performedSteps
     result.skippedSteps = skippedSteps
-    result.hadEffect = hadEffect || backend.haveFaultsHadEffect
+    result.hadEffect = steps.isEmpty || hadEffect || backend.haveFaultsHadEffect
     let after = try finalSnapshot()
     result.markAffectedServicesAndPorts(of: plan, faultAffectsAll: !impact.events.isDisjoint(with: [.update, .other]))
     result.earlierHarm = recorder.before
@@ -215,6 +215,7 @@ final class ScenarioExecutor {
       case .update(let stack): try updateStack(to: stack)
       case .command(let line): try runCommand(line)
       case .docker(let command): runPlannedCommand(command)
+      case .deploy(let successor): try deploy(successor.value)
       case .temporaryNodeLoss: try loseNodeTemporarily()
       case .rollingReboot: try rebootEachNode()
       }
@@ -380,6 +381,16 @@ final class ScenarioExecutor {
       recordStep("swarmlab docker service update --detach --force \(name)")
       try host.runDocker(["service", "update", "--detach", "--force", name])
     }
+  }
+
+  private func deploy(_ successor: ExperimentPlan) throws(ExperimentError) {
+    try successor.copyBindSources(to: backend)
+    try successor.createExternalObjects(on: backend, at: manager)
+    let host = successor.makeCLIHost(on: backend.makeEngineClient(at: manager))
+    let hasFailed = successor.spec.stacks.contains { (try? host.deploy($0, prunes: true)) == nil }
+    trackChanges(at: manager)
+    tracker?.recordCommand(error: hasFailed ? host.lastError : nil)
+    impact.events.insert(.update)
   }
 
   private func runPlannedCommand(_ command: PlannedDockerCommand) {

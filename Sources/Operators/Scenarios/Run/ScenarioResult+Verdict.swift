@@ -1,3 +1,4 @@
+import World
 import Applications
 import Causes
 import ExperimentPlanning

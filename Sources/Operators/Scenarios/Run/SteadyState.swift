@@ -41,6 +41,12 @@ package struct SteadyState: Sendable {
     let names = try Self.labelNodes(of: plan, on: backend)
     try plan.copyBindSources(to: backend)
     try Self.deployStacks(of: plan, on: backend)
+    if plan.isRehearsal {
+      // A commit may repair a version that does not start.
+      _ = try? Self.awaitReplicas(of: plan.services, on: backend, nodeNames: names)
+      try self.init(observing: plan, on: backend, manager: Self.manager, seed: seed)
+      return
+    }
     let replicas = try Self.awaitReplicas(of: plan.services, on: backend, nodeNames: names)
     try self.init(plan, replicas: replicas, nodeNames: names, on: backend, manager: Self.manager, seed: seed)
   }
@@ -116,21 +122,7 @@ package struct SteadyState: Sendable {
   }
 
   private static func deployStacks(of plan: ExperimentPlan, on backend: any ExperimentBackend) throws(ExperimentError) {
-    let data = JSON.string(Base64.encode(PlaceholderFile.contents))
-    let objects: [(kind: String, names: [String], field: JSON.Field)] = [
-      ("networks", plan.supplies.networks, .init("Driver", "overlay")),
-      ("secrets", plan.supplies.secrets, .init("Data", data)),
-      ("configs", plan.supplies.configs, .init("Data", data)),
-    ]
-    for (kind, names, field) in objects where !names.isEmpty {
-      let existing = try backend.callEngineAPI(method: "GET", path: "/" + kind, at: manager).array?.map {
-        $0["Name"].string ?? $0["Spec"]["Name"].string
-      }
-      for name in names where existing?.contains(name) != true {
-        try backend.callEngineAPI(
-          method: "POST", path: "/\(kind)/create", body: .object([.init("Name", .string(name)), field]), at: manager)
-      }
-    }
+    try plan.createExternalObjects(on: backend, at: manager)
     for stack in plan.spec.stacks + [plan.suppliedProxy?.stack].compactMap({ $0 }) {
       try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).deploy(stack)
     }

@@ -9,6 +9,10 @@ extension StandInBehavior {
       needs: (json["needs"].array ?? []).map { RequiredService(json: $0) },
       startup: json["startupNanoseconds"].int.map { Duration.nanoseconds($0) })
     signInHosts = (json["signInHosts"].array ?? []).compactMap(\.string)
+    for entry in json["containerLabels"].array ?? [] {
+      let words = (entry.array ?? []).compactMap(\.string)
+      if words.count == 3 { containerLabels[words[0], default: [:]][words[1]] = words[2] }
+    }
     routes = (json["routes"].array ?? []).map {
       ProxyDependencyRoute(
         host: $0["host"].string, path: $0["path"].string ?? "/", need: RequiredService(json: $0["need"]))
@@ -21,6 +25,8 @@ extension StandInBehavior {
       if let startup { $0.field("startupNanoseconds", Int(startup.nanoseconds)) }
       $0.field("needs") { $0.array(needs) { writer, need in need.write(to: &writer) } }
       if !signInHosts.isEmpty { $0.field("signInHosts", signInHosts) }
+      let labels = containerLabels.flatMap { service, labels in labels.map { [service, $0.key, $0.value] } }
+      if !labels.isEmpty { $0.field("containerLabels", JSON.array(labels.map { .array($0.map(JSON.string)) })) }
       $0.field("routes") {
         $0.array(routes) { writer, route in
           writer.object {

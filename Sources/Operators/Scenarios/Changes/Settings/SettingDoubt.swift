@@ -22,6 +22,9 @@ package struct SettingDoubt: Sendable, Hashable {
   /// What happens if the program does not work with the change, as a clause; empty if that makes nothing worse.
   package var consequence: String = ""
 
+  /// See `SettingJudge.evidentHarm`.
+  package var evidentHarm: String?
+
   /// The name under which the user vouches for the change.
   package var key: String { "setting:\(objectName.replacing(" ", with: ":")):\(change.label)" }
 }
@@ -62,6 +65,7 @@ struct SettingReview {
         if let new, !canDoHarm(rule, change: change, from: old, to: new) { return doubt }
         doubt.question = question
         doubt.check = check
+        doubt.evidentHarm = judge.evidentHarm(of: rule)
         let general = object.kind == "swarm" ? "nodes may be lost" : "the tasks that use it fail"
         doubt.consequence = new.map { consequence(for: $0, isNew: old == nil, change: change) } ?? general
         return doubt

@@ -104,12 +104,24 @@ struct SettingJudge {
     "alpine", "slim", "minimal", "distroless", "scratch", "rootless", "nonroot", "unprivileged",
   ]
 
+  private var references: [ImageReference] {
+    [change.old, change.new].compactMap { $0.flatMap { try? ImageReference($0.raw) } }
+  }
+
+  /// The major versions of a database whose image changes from one to another.
+  var changedMajorVersion: (old: Int, new: Int)? {
+    let majors = references.compactMap { Int(($0.tag ?? "").prefix(while: \.isNumber)) }
+    return description.role == .database && majors.count == 2 && majors[0] != majors[1] ? (majors[0], majors[1]) : nil
+  }
+
   private func judgeImage() -> Outcome {
-    let references = [change.old, change.new].compactMap { $0.flatMap { try? ImageReference($0.raw) } }
     guard references.count == 2 else { return .minor }
     // The same program may move to another registry or owner.
     let programs = references.map { $0.path.split(separator: "/").last ?? "" }
     if programs[0] != programs[1] { return deciding("works with the image \(programs[1]) in place of \(programs[0])") }
+    if let (old, new) = changedMajorVersion {
+      return deciding("can open its data with version \(new), after version \(old) wrote it")
+    }
     let variants = references.map { Self.variantWords.intersection(($0.tag ?? "").split { !$0.isLetter }) }
     let test = container.healthcheck?.test.dropFirst() ?? []
     if variants[0] != variants[1], !(container.command + container.args + test).isEmpty {
@@ -117,10 +129,7 @@ struct SettingJudge {
         "the new variant of the image has the programs that the command and health check of \(name) need",
         check: "docker run --rm --entrypoint sh \(imageName) -c 'command -v THE-PROGRAM'")
     }
-    let majors = references.compactMap { Int(($0.tag ?? "").prefix(while: \.isNumber)) }
-    guard description.role == .database, majors.count == 2, majors[0] != majors[1] else { return .minor }
-    return deciding(
-      "can open its data with version \(majors[1]), after version \(majors[0]) wrote it")
+    return .minor
   }
 
   private func judgeCommand() -> Outcome {

@@ -12,10 +12,7 @@ extension BaselineComparison {
       let key = lost.hasPrefix("version ") ? ["image"] : lost.includes("==") ? ["deploy", "placement"] : ["volumes"]
       return "\(name) may not find or open its data, as `\(lost)` no longer holds\(place(of: key, in: name))."
     }
-    for (source, port) in after.listens {
-      guard let earlier = before.listens[source], earlier != port else { continue }
-      let hasMoved = !after.listens.values.contains(earlier) && after.listens.values.count { $0 == port } > 1
-      if hasMoved { continue }
+    if let (source, earlier, port) = current.interface.movedPort(of: name, since: baseline.interface) {
       let place = place(of: [], in: plan.services.contains(source) ? source : name)
       return "\(source) expects \(name) on port \(port), and the baseline has it on \(earlier)\(place)."
     }

@@ -6,16 +6,10 @@ import ExperimentPlanning
 import Scenarios
 import SimBase
 
-/// How the results of an experiment differ from a baseline.
-struct BaselineComparison {
-  struct Regression {
-    let service: String
-    let text: String
-    /// The run that shows it; nil if it shows without any fault.
-    var sighting: ExperimentReport.Sighting?
-  }
+/// How the results of an experiment differ from a baseline of format 1. That has no stack to deploy, only some settings.
+package struct BaselineComparison {
+  typealias Regression = GateResult.Regression
 
-  /// What is new or worse, in the order in which a reader needs it.
   private(set) var regressions: [Regression] = []
   private(set) var improvements: [String] = []
   /// The weaknesses that the baseline's seeds missed, although nothing has changed that could cause them. Also
@@ -30,7 +24,7 @@ struct BaselineComparison {
   /// The weaknesses that another service's reservations or ports can cause.
   private static let capacityKinds: [Cause.Kind] = [.noCapacity, .updateStuck]
 
-  init(of report: ExperimentReport, with baseline: Baseline) {
+  package init(of report: ExperimentReport, with baseline: Baseline) {
     self.baseline = baseline
     current = Baseline(of: report)
     plan = report.plans[0]
@@ -60,15 +54,16 @@ struct BaselineComparison {
     }
   }
 
-  /// Whether a port or route that the baseline does not know fails before any fault.
-  var hasNewBrokenEntryPoint: Bool { current.brokenEntryPoints.contains { !baseline.brokenEntryPoints.contains($0) } }
-
-  var json: JSON {
-    [
-      "regressions": .array(regressions.map { ["service": .string($0.service), "text": .string($0.text)] }),
-      "improvements": .stringArray(improvements), "byChance": .stringArray(chanceFindings),
-      "accepted": .int(Int64(baseline.weaknesses.count)),
-    ]
+  package var result: GateResult {
+    var result = GateResult()
+    result.regressions = regressions
+    result.improvements = improvements
+    result.chanceFindings = chanceFindings
+    result.hasNewBrokenEntryPoint = current.interface.hasNewBrokenEntryPoint(since: baseline.interface)
+    if plan.restore == nil {
+      result.notes = ["This baseline has format 1. Write it again, so that the deployment is tested too."]
+    }
+    return result
   }
 
   // MARK: The description
@@ -88,7 +83,7 @@ struct BaselineComparison {
   }
 
   private mutating func addVanishedEntryPoints() {
-    for (probe, service) in baseline.entryPoints where !current.entryPoints.contains(probe) {
+    for (probe, service) in baseline.interface.entryPoints where !current.interface.entryPoints.contains(probe) {
       let loss = plan.probesByName[probe] == nil ? "is gone" : "no longer answers"
       let changes = ([service] + proxies(of: service)).map(changeText).joined()
       regressions.append(
@@ -111,7 +106,10 @@ struct BaselineComparison {
       }
       reported.insert(id)
       let changes = ([finding.service] + proxies(of: finding.service)).map(changeText).joined()
-      regressions.append(Regression(service: finding.service, text: difference.text + changes, sighting: sighting))
+      regressions.append(
+        Regression(
+          service: finding.service, text: difference.text + changes, run: (sighting.sectionIndex, sighting.seed),
+          finding: finding))
     }
     chanceFindings = excused.filter { !reported.contains($0.key) }.map(\.value)
   }
@@ -119,7 +117,8 @@ struct BaselineComparison {
   /// Returns whether a finding is only the downtime of a new service that no entry point needs or calls.
   private func concernsNoUser(_ finding: ExperimentFinding, id: String) -> Bool {
     let name = finding.service
-    return current.services.contains(name) && !baseline.services.contains(name) && !current.entryPoints.isEmpty
+    return current.services.contains(name) && !baseline.services.contains(name)
+      && !current.interface.entryPoints.isEmpty
       && current.weaknesses[id]?.affects == [] && finding.breach == nil
       && !plan.application.services.values.contains { $0.dependencies.contains { $0.service == name } }
   }
@@ -129,7 +128,9 @@ struct BaselineComparison {
     let finding = sighting.finding
     guard let accepted = baseline.weaknesses[id] else { return ("New: " + finding.evidence, isNeverMissed(sighting)) }
     let affected = current.weaknesses[id]?.affects ?? []
-    if let probe = affected.first(where: { baseline.entryPoints.contains($0) && !accepted.affects.contains($0) }) {
+    if let probe = affected.first(where: {
+      baseline.interface.entryPoints.contains($0) && !accepted.affects.contains($0)
+    }) {
       return ("Worse: \(finding.evidence) That now takes \(probe) down too.", true)
     }
     guard Self.comparableEvents.contains(sighting.event) else { return nil }
@@ -211,23 +212,5 @@ struct BaselineComparison {
   /// Returns the file and line of a setting in brackets, with a leading space.
   func place(of keys: [String], in service: String) -> String {
     plan.location(ofSetting: keys, of: service).map { " (\($0))" } ?? ""
-  }
-}
-
-extension ExperimentReport {
-  /// Makes the verdict rest on the differences from a baseline. The findings that it accepts leave the report, unless
-  /// `keepsAccepted` is true.
-  package mutating func judge(against baseline: Baseline, keepsAccepted: Bool = false) {
-    let comparison = BaselineComparison(of: self, with: baseline)
-    for index in sections.indices {
-      sections[index].breachesBySeed = comparison.regressions.compactMap { regression in
-        regression.sighting.flatMap { $0.sectionIndex == index ? (regression.text, $0.seed) : nil }
-      }
-      let unmeasured = comparison.hasNewBrokenEntryPoint ? sections[index].runs.flatMap(\.unmeasured) : []
-      sections[index].missingCoverageReason = unmeasured.first
-    }
-    let findings = comparison.regressions.compactMap(\.sighting?.finding)
-    if !keepsAccepted { causes.removeAll { !findings.contains(where: $0.finding.hasSameCause) } }
-    self.comparison = comparison
   }
 }

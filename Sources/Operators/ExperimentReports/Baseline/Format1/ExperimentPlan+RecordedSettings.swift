@@ -70,38 +70,6 @@ extension ExperimentPlan {
     return (places + storage + [facts.databaseVersion.map { "version \($0)" }].compactMap(\.self)).sorted()
   }
 
-  /// For each service, see `Baseline.Service.listens`.
-  var expectedPorts: [String: SortedMap<String, String>] {
-    var ports: [String: SortedMap<String, String>] = [:]
-    func addresses(in texts: [String]) -> [(host: String, port: String)] {
-      texts.flatMap { $0.split { !$0.isLetter && !$0.isNumber && !"_.-:@".contains($0) } }.compactMap { word in
-        let parts = (word.split(separator: "@").last ?? "").split(separator: ":").map(String.init)
-        return parts.count == 2 && UInt16(parts[1]) != nil ? (parts[0], parts[1]) : nil
-      }
-    }
-    let all = services.map { application.facts[existing: $0].service }
-    for service in all {
-      var own = service.ports.filter { $0.publishedPort != 0 }.map {
-        ("port \($0.publishedPort)", String($0.targetPort))
-      }
-      own += service.labels.filter { $0.key.lowercased().hasSuffix(".loadbalancer.server.port") }.map {
-        ($0.key, $0.value)
-      }
-      own += service.variables.filter { $0.key == "PORT" }.map { ($0.key, $0.value) }
-      own += addresses(in: service.container.healthcheck?.test ?? []).prefix(1).map { ("healthcheck", $0.port) }
-      for (source, port) in own { ports[service.name, default: [:]][source] = port }
-      let pairs = service.namedHosts.compactMap { variable, host in
-        service.variables.first { $0.key == variable.replacing("HOST", with: "PORT") }.map { "\(host):\($0.value)" }
-      }
-      let named = addresses(in: service.settings + pairs + (application.routes[service.name]?.files.values ?? []))
-      for callee in all where callee.name != service.name && application[service.name].isCritical {
-        let found = Set(named.filter { callee.hostNames.contains($0.host) }.map(\.port))
-        if found.count == 1 { ports[callee.name, default: [:]][service.name] = found.first }
-      }
-    }
-    return ports
-  }
-
   private static func settings(_ parts: KeyValuePairs<String, [String?]?>) -> SortedMap<String, String> {
     let texts = parts.map { ($0.key, ($0.value ?? []).compactMap(\.self).joined(separator: ", ")) }
     return SortedMap(texts.filter { !$0.1.isEmpty })

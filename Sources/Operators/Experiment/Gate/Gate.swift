@@ -1,0 +1,126 @@
+import OSSupport
+import Applications
+import DockerCLI
+import ExperimentPlanning
+import ExperimentReports
+import Scenarios
+import SimBase
+
+/// Finds a stack's previous version, in git or in a baseline, and judges the stack's report by it.
+struct Gate {
+  /// The plan to run. Its nodes suit both versions.
+  private(set) var plan: ExperimentPlan
+  private let options: GateOptions
+  /// Nil at a lab's prompt, whose files are not this machine's.
+  private let git: Git?
+  private var baseline: Baseline?
+  private var pair: StackPair?
+  private var notes: [String] = []
+  private var acceptedKeys: [String]
+
+  /// Reads the previous version before anything runs, so that a wrong file is refused at once, and never replaced.
+  init(_ options: GateOptions, for plans: [ExperimentPlan], reading input: ExperimentInputReader)
+    throws(ExperimentError)
+  {
+    if plans.count > 1 { throw .badInput("--against and a baseline compare one stack; leave out `variants`.") }
+    if plans[0].isReal {
+      throw .badInput("--against and a baseline need the simulator's repeatable times; leave out --backend.")
+    }
+    self.options = options
+    plan = plans[0]
+    acceptedKeys = options.accept
+    let firstFile = plan.spec.stacks.first?.files.first
+    git = input.readsThisMachine ? firstFile.map { Git(folder: input.absolutePath($0 + "/..")) } : nil
+    if let revision = options.against { try read(revision: revision, reading: input) }
+    if let path = options.baselinePath { try read(baseline: path, reading: input) }
+    plan = pair?.new ?? plan
+    if options.against != nil, pair?.differsOnlyInTags == true { plan.scenarios = [.noFault] }
+  }
+
+  private mutating func read(revision name: String, reading input: ExperimentInputReader) throws(ExperimentError) {
+    guard let git else { throw .badInput("--against needs -c stack.yml, in your own terminal.") }
+    var revision = try GitRevision(name, ofRepositoryAt: git.folder)
+    let spec = plan.spec
+    let shared = [spec.imageLock, spec.personas].compactMap(\.self) + spec.laterStacks.flatMap(\.files)
+    revision.sharedPaths = shared.filter { !spec.stacks.flatMap(\.files).contains($0) }.map(input.absolutePath)
+    acceptedKeys += revision.acceptedKeys
+    var stacks: [ExperimentSpec.Stack] = []
+    for stack in spec.stacks {
+      let new = stack.files.filter { !revision.has(input.absolutePath($0)) }
+      let ignored = new.filter { git.ignores(input.absolutePath($0)) }
+      if ignored == stack.files {
+        throw .badInput(
+          "--against \(name): git ignores \(ignored[0]), so no revision has it. Use --write-baseline and --baseline.")
+      }
+      notes += new.filter { !ignored.contains($0) }.map { "\($0) is new: \(name) does not have it." }
+      if new != stack.files {
+        stacks.append(.init(name: stack.name, files: stack.files.filter { !new.contains($0) || ignored.contains($0) }))
+      }
+    }
+    if stacks.isEmpty { return }
+    do { pair = try StackPair(plan, after: stacks, reading: ExperimentInputReader(revision, otherwise: input)) } catch {
+      notes.append("The stack of \(name) cannot be deployed: \(error.reason.prefix { $0 != "\n" })")
+    }
+  }
+
+  private mutating func read(baseline path: String, reading input: ExperimentInputReader) throws(ExperimentError) {
+    if input.lacksContent(at: path) {
+      if options.baseline != nil {
+        throw .badInput("there is no baseline \(path); make it with --write-baseline \(path).")
+      }
+      return
+    }
+    baseline = try Baseline(file: path, reading: input)
+    guard options.baseline != nil, let stored = baseline?.stacks else { return }
+    guard plan.spec.stacks.contains(where: { stored.documents.contains($0.name) }) else {
+      throw .badInput(
+        "\(path) is the baseline of the stack \(stored.documents.keys[0]). Name that with -c and --stack, or write a new one."
+      )
+    }
+    let (stacks, files) = stored.restore(beside: plan)
+    do { pair = try StackPair(plan, after: stacks, reading: ExperimentInputReader(files, otherwise: input)) } catch {
+      throw .badInput("the stack in \(path) cannot be read; write the baseline again. \(error.reason)")
+    }
+  }
+
+  /// Writes the baseline if that is asked for, and gives the report its verdict.
+  func judge(_ report: inout ExperimentReport, in host: any CLIHost, simulate: PlanSimulator) throws(ExperimentError) {
+    var result = GateResult()
+    if let path = options.writeBaseline {
+      result.acceptedCount = try write(baselineOf: report, to: path, in: host).weaknessCount
+      return report.judge(by: result, keepsFindings: true)
+    }
+    if let pair {
+      result = try VersionComparison(
+        of: report, pair: pair, stored: baseline?.interface, isUntracked: { git?.ignores($0) == true },
+        simulate: simulate
+      ).result
+      baseline?.applyEdits(to: &result, of: report)
+    } else {
+      result = baseline.map { BaselineComparison(of: report, with: $0).result } ?? GateResult(ofFirstVersionIn: report)
+    }
+    result.revision = options.against
+    result.acceptedCount = baseline?.weaknessCount ?? 0
+    result.notes = notes + result.notes
+    result.accept(acceptedKeys)
+    report.judge(by: result, keepsFindings: pair == nil && baseline == nil)
+  }
+
+  private func write(baselineOf report: ExperimentReport, to path: String, in host: any CLIHost) throws(ExperimentError)
+    -> Baseline
+  {
+    let recorded = try Baseline(of: report, replacing: baseline)
+    let target = host.absolutePath(path)
+    let mode = host.fileMode(target)
+    do { try host.replaceFile(target, contents: Array(recorded.yaml.utf8)) } catch {
+      throw .cannotTell("cannot write \(path): \(error.reason).")
+    }
+    try? host.setMode(of: target, to: mode ?? 0o644)
+    let lines =
+      (baseline?.reasons(missingIn: recorded) ?? []) + [
+        "Wrote \(path). Say there why you accept each weakness, and commit it."
+      ]
+    host.write(Array(lines.map { $0.printable + "\n" }.joined().utf8), to: .error)
+    return recorded
+  }
+}

@@ -1,0 +1,109 @@
+import SwarmManager
+import Applications
+import DockerCLI
+import EngineTypes
+import ImageCatalog
+import Personas
+import ServiceReading
+import SimBase
+import SimServers
+import SwarmModel
+import YAML
+
+/// Deploys the new version over the old one.
+extension StackPair {
+  /// Returns a plan of the old version whose one scenario is that deployment.
+  package func makeRehearsal() throws(ExperimentError) -> ExperimentPlan {
+    var spec = old.spec
+    spec.given.isRehearsal = true
+    spec.probes = []
+    spec.window = nil
+    spec.showsHarmlessValues = true
+    for name in old.application.services.keys { spec.given.descriptions[name] = rehearsalDescription(of: name) }
+    var plan = try ExperimentPlan(spec, ExperimentInputReader(old.files))
+    plan.catalog = catalogOfBothVersions
+    var successor = new
+    for object in objects where !object.isComparable {
+      successor.substitutes[object.path] = object.oldContent ?? PlaceholderFile.contents
+    }
+    plan.scenarios = [FaultScenario(name: "deploy", steps: [.init(action: .deploy(Shared(successor)))], isDryRun: true)]
+    return plan
+  }
+
+  /// The files of configs and secrets that the new version lacks, although the old one had its own.
+  package var lostFiles: [String] {
+    // A secret's file is often on some machines only.
+    objects.filter {
+      !new.files.files.contains($0.path) && $0.oldContent != nil && !($0.isSecret && $0.path == $0.oldPath)
+    }.map(\.path)
+  }
+
+  private func rehearsalDescription(of name: String) -> ServiceDescription {
+    var description = old.application[name]
+    description.dependencies = []
+    description.evidence[.state] = FactSource(.stated, "both versions")
+    // Data on no volume goes with every deployment, which is an old weakness.
+    if description.storage == .task { description.state = .stateless }
+    // Which node has the data is not known. It is taken to be one that both versions allow, if there can be one.
+    if description.storage == .node, !mustChangeNode(name) { description.storage = .shared }
+    return description
+  }
+
+  private func mustChangeNode(_ name: String) -> Bool {
+    guard let (before, after) = versions(of: name) else { return false }
+    return before.constraints.contains { was in
+      was.op == .equal
+        && after.constraints.contains { $0.key == was.key && !$0.isSatisfied(byAttributeValue: was.value) }
+    }
+  }
+
+  /// No stand-in needs another here, since what it needs may change with its version.
+  private var catalogOfBothVersions: ImagePersonaCatalog {
+    var catalog = (try? ImagePersonaCatalog(new.catalog.files.filter(old.catalog.files.contains))) ?? new.catalog
+    catalog.enforcesStartChecks = false
+    catalog.captured = new.catalog.captured
+    for version in [old.catalog, new.catalog] {
+      for (name, startup) in version.startups { catalog.startups[name] = startup }
+      for (name, behavior) in version.standIns { catalog.standIns[name] = StandInBehavior(startup: behavior.startup) }
+      catalog.preloaded += version.preloaded
+      catalog.outsideServers += version.outsideServers
+      catalog.imageFacts += version.imageFacts
+    }
+    return catalog
+  }
+
+  /// A config or secret that both versions have, and that the new one reads from a file.
+  private struct FileObject {
+    let isSecret: Bool
+    let path: String
+    let oldPath: String?
+    let oldContent: [UInt8]?
+    /// False if a content is not known, or if a variable may give the object another name in each deployment.
+    let isComparable: Bool
+  }
+
+  private var objects: [FileObject] {
+    let sections: [(name: String, entries: KeyPath<MergedStackDefinition, SortedMap<String, JSON>>)] = [
+      ("configs", \.configs), ("secrets", \.secrets),
+    ]
+    var found: [FileObject] = []
+    for (section, entries) in sections {
+      for stack in new.stacks.map(\.definition) {
+        for key in stack.keys(inSection: section) {
+          let name = stack.fullName(ofKey: key, inSection: section)
+          guard let path = stack[keyPath: entries][name]?["file"].string,
+            let earlier = old.stacks.lazy.compactMap({ $0.definition[keyPath: entries][name] }).first
+          else { continue }
+          let content = earlier["file"].string.flatMap { old.files.files[$0] }
+          let isKnown = content.map { !HiddenValue.isSubstitute($0) } == true && new.files.files.contains(path)
+          let isVersioned = new.stackFileRoots.contains { $0[section]?[key]?["name"]?.node.text?.contains("$") == true }
+          found.append(
+            FileObject(
+              isSecret: section == "secrets", path: path, oldPath: earlier["file"].string, oldContent: content,
+              isComparable: isKnown && !isVersioned))
+        }
+      }
+    }
+    return found
+  }
+}

@@ -1,0 +1,119 @@
+import Causes
+import ClusterControl
+import EngineTypes
+import ExperimentPlanning
+import Scenarios
+import SimBase
+
+/// How a stack differs from its previous version. It then decides a report's verdict.
+package struct GateResult {
+  struct Regression {
+    /// The name of its kind in `--accept`; nil if it cannot be accepted.
+    var kind: String?
+    let service: String
+    var text: String
+    /// The run that shows it; nil if it shows without any fault.
+    var run: (sectionIndex: Int, seed: UInt64)?
+    /// What explains it, if anything does.
+    var finding: ExperimentFinding?
+
+    var key: String? { kind.map { service.isEmpty ? $0 : "\($0):\(service)" } }
+  }
+
+  /// The revision with which the stack was compared; nil for a baseline.
+  package var revision: String?
+  /// What is new or worse, in the order in which a reader needs it.
+  var regressions: [Regression] = []
+  var improvements: [String] = []
+  /// The losses that have taken the place of greater ones.
+  var trades: [String] = []
+  /// The differences that chance or a guess may explain, and those that concern no user.
+  var chanceFindings: [String] = []
+  /// The changes whose effect only the real programs can show.
+  var unknowns: [String] = []
+  /// The regressions that the user has accepted for this run.
+  var acceptedRegressions: [String] = []
+  /// Sentences on what was compared.
+  package var notes: [String] = []
+  /// The number of weaknesses in the baseline.
+  package var acceptedCount: Int = 0
+  var hasNewBrokenEntryPoint: Bool = false
+
+  package init() {}
+
+  /// Judges a stack that has no previous version: it must only be able to work.
+  package init(ofFirstVersionIn report: ExperimentReport) {
+    regressions = report.contradictions.map(\.contradiction).filter(\.isCertain).map {
+      Regression(kind: $0.cause.kind.rawValue, service: $0.cause.subject.service, text: $0.text)
+    }
+    notes = ["There is nothing to compare with, so only the stack's start is judged."]
+    hasNewBrokenEntryPoint = true
+  }
+
+  /// Takes out the regressions that these keys name.
+  package mutating func accept(_ keys: [String]) {
+    func isAccepted(_ regression: Regression) -> Bool { regression.key.map(keys.contains) == true }
+    acceptedRegressions += regressions.filter(isAccepted).map(\.text)
+    regressions.removeAll(where: isAccepted)
+  }
+
+  /// The steps with which the user accepts all regressions that can be intended.
+  private var waysToAccept: [String] {
+    let keys = Set(regressions.compactMap(\.key)).sorted()
+    if keys.isEmpty { return [] }
+    let lasting =
+      revision == nil
+      ? "Run this command with --write-baseline in place of --baseline, and commit the file."
+      : "Add this line to the message of a new commit: `Swarmlab-Accept: \(keys.joined(separator: " "))`"
+    return [lasting, "Or, for one run: `\(keys.map { "--accept " + $0 }.joined(separator: " "))`"]
+  }
+
+  /// The lists of a report whose first lines have `shownCount` regressions.
+  func lists(after shownCount: Int) -> [(String, [String])] {
+    [
+      ("Also new or worse", Array(regressions.map(\.text).dropFirst(shownCount))),
+      ("If that is intended", waysToAccept),
+      ("Accepted", acceptedRegressions), ("Traded for a greater harm", trades),
+      ("Better than \(revision ?? "the baseline")", improvements), ("Not tested, as no real program ran", unknowns),
+      ("Different, but by chance, by a guess, or where no user needs it", chanceFindings),
+    ]
+  }
+
+  var json: JSON {
+    let worse = regressions.map { regression -> JSON in
+      [
+        "service": .string(regression.service), "text": .string(regression.text),
+        "accept": regression.key.map(JSON.string) ?? .null,
+      ]
+    }
+    return [
+      "regressions": .array(worse), "improvements": .stringArray(improvements),
+      "byChance": .stringArray(chanceFindings),
+      "accepted": .int(Int64(acceptedCount)), "trades": .stringArray(trades), "unknowns": .stringArray(unknowns),
+      "acceptedRegressions": .stringArray(acceptedRegressions), "notes": .stringArray(notes),
+      "revision": revision.map(JSON.string) ?? .null,
+    ]
+  }
+}
+
+extension ExperimentReport {
+  /// Makes the verdict rest on a comparison. The findings that explain no regression leave the report, unless
+  /// `keepsFindings` is true.
+  package mutating func judge(by result: GateResult, keepsFindings: Bool = false) {
+    for index in sections.indices {
+      sections[index].breachesBySeed = result.regressions.compactMap { regression in
+        regression.run.flatMap { $0.sectionIndex == index ? (regression.text, $0.seed) : nil }
+      }
+      let unmeasured = result.hasNewBrokenEntryPoint ? sections[index].runs.flatMap(\.unmeasured) : []
+      sections[index].missingCoverageReason = unmeasured.first
+    }
+    let findings = result.regressions.compactMap(\.finding)
+    if !keepsFindings { causes.removeAll { !findings.contains(where: $0.finding.hasSameCause) } }
+    comparison = result
+  }
+
+  /// A sentence for each service whose real image would exit at its start. Its stand-in runs all the same.
+  var startErrors: [String] {
+    contradictions.map(\.contradiction).filter { $0.isCertain && $0.cause.kind == .startError }.map(\.text)
+  }
+}

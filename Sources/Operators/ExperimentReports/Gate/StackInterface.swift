@@ -1,0 +1,65 @@
+import Applications
+import ExperimentPlanning
+import ImageCatalog
+import Scenarios
+import ServiceReading
+import SimBase
+import SwarmModel
+
+/// Where a stack is called: by its users, and by its own services. A baseline keeps this, since it has no proxy's files.
+package struct StackInterface: Sendable {
+  /// The service behind each probe that worked.
+  var entryPoints: SortedMap<String, String> = [:]
+  /// The ports and routes that failed before any fault.
+  var brokenEntryPoints: [String] = []
+  /// For each service, the port on which each other service, and each of its own settings, expects it.
+  var ports: SortedMap<String, SortedMap<String, String>> = [:]
+
+  init() {}
+
+  init(of plan: ExperimentPlan, runs: [ScenarioResult]) {
+    let measured = Set(runs.flatMap(\.ports).map(\.name))
+    let working = plan.probes.filter { measured.contains($0.name) }
+    for probe in working { entryPoints[probe.name] = probe.routedTo ?? probe.service }
+    if !plan.unmeasured.isEmpty || runs.contains(where: { !$0.unmeasured.isEmpty || $0.inconclusiveReason != nil }) {
+      brokenEntryPoints = Set(plan.probes.map(\.displayName)).subtracting(working.map(\.displayName)).sorted()
+    }
+    let services = plan.services.map { plan.application.facts[existing: $0].service }
+    for service in services {
+      for (source, port) in Self.ownPorts(of: service) { ports[service.name, default: [:]][source] = port }
+      let files = plan.application.routes[service.name]?.files.values ?? []
+      let named =
+        service.container.calledAddresses.map(\.address)
+        + (service.arguments + files).flatMap { NamedAddress.all(in: $0) }
+      for callee in services where callee.name != service.name && plan.application[service.name].isCritical {
+        let found = Set(named.filter { callee.hostNames.contains($0.host) }.compactMap(\.port))
+        if found.count == 1 { ports[callee.name, default: [:]][service.name] = found.first.map(String.init) }
+      }
+    }
+  }
+
+  private static func ownPorts(of service: StackService) -> [(key: String, value: String)] {
+    let published = service.ports.filter { $0.publishedPort != 0 }.map {
+      ("port \($0.publishedPort)", String($0.targetPort))
+    }
+    let routed = [service.spec.annotations.labels, service.container.labels].flatMap(TraefikRouter.portLabels)
+    let checked = (service.container.healthcheck?.test ?? []).flatMap { NamedAddress.all(in: $0) }.compactMap(\.port)
+    return published + routed + service.variables.filter { $0.key == "PORT" }
+      + checked.prefix(1).map { ("healthcheck", String($0)) }
+  }
+
+  /// Returns a caller that has moved to another port of a service, unless all its callers have. A stand-in listens on both.
+  func movedPort(of service: String, since earlier: StackInterface) -> (source: String, old: String, new: String)? {
+    let now = ports[service] ?? [:]
+    for (source, port) in now {
+      guard let old = earlier.ports[service]?[source], old != port else { continue }
+      if now.values.contains(old) || now.values.count(where: { $0 == port }) == 1 { return (source, old, port) }
+    }
+    return nil
+  }
+
+  /// Returns whether a port or route fails before any fault, and did not so before.
+  func hasNewBrokenEntryPoint(since earlier: StackInterface) -> Bool {
+    brokenEntryPoints.contains { !earlier.brokenEntryPoints.contains($0) }
+  }
+}

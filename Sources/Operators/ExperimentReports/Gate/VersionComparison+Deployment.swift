@@ -1,0 +1,114 @@
+import SwarmManager
+import Applications
+import ExperimentPlanning
+import Harm
+import ImageCatalog
+import Scenarios
+import SimBase
+import SwarmModel
+
+/// Whether deploying the new version over the old one does harm.
+extension VersionComparison {
+  mutating func addLostFiles(_ paths: [String]) {
+    for path in paths { addRefusal("open \(path): no such file or directory") }
+  }
+
+  private mutating func addRefusal(_ message: String) {
+    let place = pair.new.location(ofDockerError: message)
+    let advice =
+      message.includes("only updates to Labels") ? " Give it a new name, since its content cannot change." : ""
+    add(.init(kind: "refused", service: "", text: "`docker stack deploy` fails: \(message) (\(place)).\(advice)"))
+  }
+
+  mutating func addHarmOfDeployment(simulate: PlanSimulator) throws(ExperimentError) {
+    var plan = try pair.makeRehearsal()
+    let run = simulate([SeededPlan(plan, seed: report.seeds[0])])[0][0]
+    guard let changes = run.changes else {
+      return result.notes.append(
+        "The deployment over the previous version was not tried: \(run.inconclusiveReason ?? "").")
+    }
+    changedObjects = changes.objects
+    if let error = changes.commandError { return addRefusal(error) }
+    var losses = run.intolerableLosses(in: plan, isDryRun: true).filter { pair.new.services.contains($0.service) }
+    if !losses.isEmpty {
+      // What any update of the old version does is no harm of this change.
+      plan.scenarios = [FaultScenario(name: "update", steps: [.init(action: .update(nil))], isDryRun: true)]
+      losses = HarmRecord(losses).worse(than: simulate([SeededPlan(plan, seed: run.seed)])[0][0].harm)
+    }
+    // The new version is known to start, so only a task that was started before what it needs can have failed.
+    let early: [Loss.Kind] = [.tasksFail, .updatePaused, .updateRolledBack]
+    result.chanceFindings += run.descriptions(of: losses.filter { early.contains($0.kind) }).map {
+      "While deploying: \($0)."
+    }
+    for loss in losses.filter({ !early.contains($0.kind) }) + run.newLosses.filter(isLastingChange) {
+      let text = loss.kind == .callFails ? loss.text : run.descriptions(of: [loss])[0]
+      add(.init(kind: loss.kind.rawValue, service: loss.service, text: "Deployed over the previous version: \(text)."))
+    }
+    for doubt in changes.doubts where !pair.new.application.ignored.contains(doubt.objectName) {
+      if let harm = doubt.evidentHarm {
+        add(.init(kind: "setting", service: doubt.objectName, text: "\(doubt.objectName) \(harm)."))
+      } else if let question = doubt.question, !result.unknowns.contains("whether " + question) {
+        result.unknowns.append("whether " + question)
+      }
+    }
+    addMisspeltConstraints()
+  }
+
+  private func isLastingChange(_ loss: Loss) -> Bool {
+    guard pair.new.services.contains(loss.service), let caller = pair.versions(of: loss.service)?.new else {
+      return false
+    }
+    if loss.kind == .lessRecovery { return pair.new.application[loss.service].isCritical }
+    guard loss.kind == .callFails else { return false }
+    if pair.newNames[loss.detail] != nil { return true }
+    // A service that has left the stack may go on in another one, which an external network reaches.
+    return caller.networks == caller.privateNetworks && pair.oldGuesses[loss.service].needs.contains(loss.detail)
+  }
+
+  /// Finds the calls that the stand-ins would not miss: to a service that nobody reaches, and to another port.
+  mutating func addLostCalls() {
+    for name in pair.new.services where pair.new.application[name].isCritical {
+      guard let (old, new) = pair.versions(of: name) else { continue }
+      let callers = pair.oldGuesses.services.filter { $0.value.needs.contains(old.name) }.compactMap {
+        pair.newNames[$0.key].flatMap(pair.versions)?.new
+      }
+      if let caller = callers.first, !callers.contains(where: new.sharesNetwork), new.ports.isEmpty {
+        add(
+          .init(
+            kind: Loss.Kind.callFails.rawValue, service: caller.name, text: "\(caller.name) no longer reaches \(name).")
+        )
+      }
+      guard let (source, oldPort, port) = newInterface.movedPort(of: name, since: oldInterface) else { continue }
+      let declared = pair.new.application.facts[existing: name].declaredPorts.map(String.init)
+      let mayHaveMoved =
+        declared.isEmpty ? old.image != new.image || old.settings != new.settings : declared.contains(port)
+      if mayHaveMoved, declared.contains(port) || newInterface.ports[name]?.values.contains(oldPort) == false {
+        continue
+      }
+      let text = "\(source) expects \(name) on port \(port), and nothing shows that it has moved from \(oldPort)."
+      add(.init(kind: "port", service: pair.new.services.contains(source) ? source : name, text: text))
+    }
+  }
+
+  /// The nodes get whatever label or name a constraint asks for, so no run shows a slip of the pen.
+  private mutating func addMisspeltConstraints() {
+    func demands(of service: StackService) -> [String] {
+      service.constraints.filter { $0.op == .equal && $0.key != "node.role" }.map {
+        "\($0.key)==\($0.value)".lowercased()
+      }
+    }
+    let given = pair.new.spec.labels.map { "node.labels.\($0.key)==\($0.value)".lowercased() }
+    let known = pair.old.application.facts.values.flatMap { demands(of: $0.service) } + given
+    for (old, new) in pair.new.services.compactMap(pair.versions) where pair.new.restore == nil {
+      let dropped = demands(of: old).filter { !demands(of: new).contains($0) }
+      for demand in demands(of: new) where !known.contains(demand) {
+        guard let meant = closestMatch(to: demand, among: dropped),
+          meant.filter({ !$0.isNumber }) != demand.filter({ !$0.isNumber })
+        else { continue }
+        let text =
+          "\(new.name) now needs a node with `\(demand)`, which the experiment only assumes. Did you mean `\(meant)`?"
+        add(.init(kind: "constraint", service: new.name, text: text))
+      }
+    }
+  }
+}

@@ -1,0 +1,178 @@
+import SimBase
+import Testing
+
+@testable import Applications
+@testable import ExperimentPlanning
+@testable import ExperimentReports
+
+/// Each edit is compared with the previous files, and with a baseline of them. Both must find the same.
+@Suite struct GateTests {
+  private static let shop = [
+    "stack.yml": """
+    services:
+      web:
+        image: shop/web:1
+        ports: ["80:80"]
+        environment: {DB_HOST: db, KEY_FILE: /run/secrets/key, TOKEN: Canary}
+        command: [serve, --password, Canary]
+        healthcheck: {test: "curl -u me:Canary http://0.0.0.0", interval: 2s}
+        secrets: [key]
+        configs: [site]
+        deploy: {replicas: 2, labels: {note: Canary}}
+      db:
+        image: postgres:17
+        environment: {POSTGRES_PASSWORD: Canary}
+        volumes: ["/srv/shop/data:/var/lib/postgresql/data"]
+        deploy:
+          restart_policy: {delay: 5s}
+          placement: {constraints: [node.labels.disk == fast, node.platform.os == linux]}
+    secrets: {key: {file: key.txt}}
+    configs: {site: {file: conf/site.ini}}
+    """, "key.txt": "Canary", "conf/site.ini": "title = one",
+  ]
+  private static let nodes = ["--managers", "1", "--workers", "2"]
+  private static let crashes = nodes + ["--fault", "kill-task s_db", "--fault", "kill-task s_web.1"]
+
+  private static func plan(_ files: [String: String], _ arguments: [String]) throws -> ExperimentPlan {
+    try TestExperiment(files["stack.yml"] ?? "", arguments, files: files).plan
+  }
+
+  private static func run(_ plan: ExperimentPlan) -> ExperimentReport {
+    ExperimentReport(plans: [plan], results: TestExperiment.simulate([plan], seeds: [1])) { _, _ in "" }
+  }
+
+  private func compare(
+    _ new: [String: String], with old: [String: String], _ arguments: [String], newArguments: [String] = []
+  ) throws -> GateResult {
+    var earlier = try Self.plan(old, arguments)
+    earlier.scenarios = [.noFault]
+    let text = try Baseline(of: Self.run(earlier), replacing: nil).yaml
+    let baseline = try Baseline(file: "b.yml", reading: TestExperiment.reader(of: ["b.yml": text]))
+    let plan = try Self.plan(new, arguments + newArguments)
+    let restored = try #require(baseline.stacks).restore(beside: plan)
+    let pairs = [
+      try StackPair(plan, after: earlier.spec.stacks, reading: TestExperiment.reader(of: old)),
+      try StackPair(
+        plan, after: restored.stacks,
+        reading: ExperimentInputReader(restored.files, otherwise: TestExperiment.reader(of: new))),
+    ]
+    let report = Self.run(pairs[0].new)
+    let results = try zip(pairs, [nil, baseline.interface]).map {
+      try VersionComparison(
+        of: report, pair: $0, stored: $1, isUntracked: { _ in false }, simulate: TestExperiment.simulate
+      ).result
+    }
+    #expect(results[0].regressions.map(\.key) == results[1].regressions.map(\.key))
+    #expect(results[0].notes == results[1].notes)
+    #expect(!results[0].hasNewBrokenEntryPoint || !results[0].regressions.isEmpty)
+    return results[0]
+  }
+
+  private func edit(_ old: String, _ new: String, in files: [String: String] = shop, _ arguments: [String] = crashes)
+    throws -> GateResult
+  {
+    try compare(files.mapValues { $0.replacing(old, with: new) }, with: files, arguments)
+  }
+
+  @Test(arguments: [
+    ("web:1", "web:2"), ("replicas: 2", "replicas: 3"), (", node.platform.os == linux", ""), ("DB_HOST: db, ", ""),
+    ("TOKEN: Canary", "TOKEN: other"), ("disk == fast", "database == true"), ("[serve,", "[run,"),
+    ("5s}", "5s, max_attempts: 3, window: 2m}"),
+    ("secrets: {key", "networks: {default: {external: true, name: s_default}}\nsecrets: {key"),
+  ])
+  func aHarmlessEditPasses(old: String, new: String) throws {
+    #expect(try edit(old, new).regressions.map(\.text) == [])
+  }
+
+  @Test(arguments: [
+    ("title = one", "title = two", "refused", "only updates to Labels are allowed (stack.yml:19)"),
+    ("file: conf/", "file: cnof/", "refused", "no such file or directory (stack.yml:19)"),
+    ("replicas: 2", "mode: global", "refused", "service mode change is not allowed"),
+    ("/srv/shop/", "/srv/shop2/", "data-lost:s_db", "stack.yml:14"),
+    ("== fast", "== large", "data-lost:s_db", "without its data"),
+    ("labels.disk", "labels.dsik", "constraint:s_db", "Did you mean"),
+    ("secrets: [key]", "", "setting:s_web", "/run/secrets/key"),
+    ("postgres:17", "postgres:16", "setting:s_db", "version 16"),
+    ("postgres:17", "postgres:17\n    read_only: true", "setting:s_db", "no longer write"),
+    ("restart_policy: {delay: 5s}", "resources: {limits: {memory: 8M}}", "setting:s_db", "8M"),
+    ("DB_HOST: db", "DB_HOST: bd", "call-fails:s_web", "no longer reaches s_db"),
+    ("80:80", "81:80", "entry-point:s_web", "is gone"), ("80:80", "80:81", "port:s_web", "port 81"),
+    ("replicas: 2", "replicas: 1", "outage:s_web", "`deploy.replicas: 2 -> 1` (stack.yml:10)"),
+    ("delay: 5s", "delay: 50s", "outage:s_db", "Before, that was"),
+    ("5s}", "5s, max_attempts: 3}", "less-recovery:s_db", "repeated failures"),
+    ("healthcheck:", "x-healthcheck:", "calls-refused:s_web", "refuses calls"),
+  ])
+  func aHarmfulEditFailsUntilItIsAccepted(old: String, new: String, key: String, words: String) throws {
+    var result = try edit(old, new)
+    #expect(result.regressions.first?.key == key)
+    #expect(result.regressions.first?.text.includes(words) == true, "\(result.regressions.map(\.text))")
+    result.accept([key])
+    #expect(result.acceptedRegressions.count == 1)
+  }
+
+  @Test func pinningAStoreIsATradeAndUnpinningItFails() throws {
+    let loose = Self.shop.mapValues { $0.replacing("node.labels.disk == fast", with: "node.role == worker") }
+    let fault = Self.nodes + ["--fault", "power-cut node-of(s_db.1)"]
+    let pinned = try compare(Self.shop, with: loose, fault)
+    #expect(pinned.regressions.map(\.text) == [])
+    #expect(pinned.trades.first?.includes("Before, s_db came back without its data") == true)
+    #expect(try compare(loose, with: Self.shop, fault).regressions.map(\.key) == ["data-lost:s_db"])
+  }
+
+  @Test func aBaselineIsTheSameWhateverItsSecretsAre() throws {
+    let texts = try ["Canary", "Sparrow"].map { secret in
+      try Baseline(
+        of: Self.run(Self.plan(Self.shop.mapValues { $0.replacing("Canary", with: secret) }, Self.crashes)),
+        replacing: nil
+      ).yaml
+    }
+    #expect(texts[0] == texts[1])
+  }
+
+  @Test func aServiceThatDockerRefusesIsRefusedWithItsLine() {
+    let error = #expect(throws: ExperimentError.self) { try edit("[key]", "[token]") }
+    #expect(error?.reason.hasPrefix(#"stack.yml:2: service web: undefined secret "token""#) == true)
+  }
+
+  @Test(arguments: [("`a.test`, `b.test`", false), ("`a.test`) || Host(`b.test`", true)])
+  func aRouteInContainerLabelsIsProbed(hosts: String, passes: Bool) throws {
+    let stack = """
+      services:
+        proxy: {image: "traefik:v3.6", command: [--providers.docker, "--entrypoints.web.address=:80"], ports: ["80:80"]}
+        web: {image: shop/web, labels: ["traefik.http.routers.web.rule=Host(`a.test`)"]}
+      """
+    let result = try edit("`a.test`", hosts, in: ["stack.yml": stack], Self.nodes + ["--fault", "kill-task s_web"])
+    #expect(result.regressions.map(\.key) == (passes ? [] : ["entry-point:s_web"]))
+  }
+
+  @Test func aNewTagTakesTheLockedFactsAsAnAssumption() throws {
+    let lock =
+      #"{"kind": "swarmlab-image-lock", "format": 1, "images": [{"image": "shop/api:1", "from": "registry", "volumes": ["/data"]}]}"#
+    let plan = try Self.plan(
+      ["stack.yml": "services: {api: {image: 'shop/api:2'}}", "lock": lock], ["--image-lock", "lock"])
+    #expect(plan.application["s_api"].paths == ["/data"])
+    #expect(plan.assumptions.contains("shop/api:2 declares what the lock has for shop/api:1"))
+  }
+
+  @Test(arguments: 0..<4) func theReportsOwnFixPasses(seed: Int) throws {
+    var rng = SeededRNG(seed: UInt64(seed), label: "stack")
+    let settings = ["replicas: 1", "replicas: 2, update_config: {parallelism: 0}", "restart_policy: {condition: none}"]
+    let stack = """
+      services:
+        web: {image: \(seed < 2 ? "nginx" : "traefik/whoami"), ports: ["80:80"], deploy: {\(settings[seed % 3])}}
+        db:
+          image: \(rng.pick(["postgres:17", "redis:7", "mongo:7"]) ?? "")
+          environment: {POSTGRES_PASSWORD: example}
+          volumes: ["a:/var/lib/postgresql/data", "b:/data/db"]
+          deploy: {update_config: {order: \(rng.pick(["start-first", "stop-first"]) ?? "")}}
+      volumes: {a: {}, b: {}}
+      """
+    let arguments = Self.nodes + ["--skip", "reboot", "--skip", "lose the leader"]
+    let report = try TestExperiment(stack, arguments).run(tryingRemedies: true)
+    let fix = report.overrideFiles(checkedWith: TestExperiment.simulate)[0].text
+    try #require(fix.includes("\n  web:"))
+    let result = try compare(
+      ["stack.yml": stack, "fix.yml": fix], with: ["stack.yml": stack], arguments, newArguments: ["-c", "fix.yml"])
+    #expect(result.regressions.map(\.text) == [], "\(fix)")
+  }
+}
