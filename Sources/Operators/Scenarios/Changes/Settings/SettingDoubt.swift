@@ -1,3 +1,4 @@
+import ServiceReading
 import Applications
 import EngineAPI
 import EngineTypes
