@@ -66,7 +66,7 @@ import Testing
       ("data:/var", "other:/var", "s_db may not find or open its data, as `volume s_data` no longer holds"),
       ("postgres:17", "postgres:16", "`version 17` no longer holds (stack.yml:8)"),
       ("80:80", "80:81", "port 80 expects s_web on port 81, and the baseline has it on 80"),
-      ("5432", "5433", "port 5433"),
+      ("5432", "5433", "names db:5433"),
       ("== one", "== oen", "s_web now needs a node with `node.hostname==oen`"),
       ("delay: 5s", "delay: 5s, max_attempts: 3", "s_db now stays down after repeated failures"),
     ])

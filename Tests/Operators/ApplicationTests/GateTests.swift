@@ -63,7 +63,8 @@ import Testing
       ).result
     }
     #expect(results[0].regressions.map(\.key) == results[1].regressions.map(\.key))
-    #expect(results[0].notes == results[1].notes)
+    // A baseline does not know a hidden value, and so adds that nothing has changed.
+#expect(results[0].notes.allSatisfy(results[1].notes.contains))
     #expect(!results[0].hasNewBrokenEntryPoint || !results[0].regressions.isEmpty)
     return results[0]
   }
@@ -163,9 +164,9 @@ import Testing
         db:
           image: \(rng.pick(["postgres:17", "redis:7", "mongo:7"]) ?? "")
           environment: {POSTGRES_PASSWORD: example}
-          volumes: ["a:/var/lib/postgresql/data", "b:/data/db"]
+          volumes: ["rows:/var/lib/postgresql/data", "documents:/data/db"]
           deploy: {update_config: {order: \(rng.pick(["start-first", "stop-first"]) ?? "")}}
-      volumes: {a: {}, b: {}}
+      volumes: {rows: {}, documents: {}}
       """
     let arguments = Self.nodes + ["--skip", "reboot", "--skip", "lose the leader"]
     let report = try TestExperiment(stack, arguments).run(tryingRemedies: true)
