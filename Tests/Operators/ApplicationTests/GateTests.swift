@@ -64,7 +64,7 @@ import Testing
     }
     #expect(results[0].regressions.map(\.key) == results[1].regressions.map(\.key))
     // A baseline does not know a hidden value, and so adds that nothing has changed.
-#expect(results[0].notes.allSatisfy(results[1].notes.contains))
+    #expect(results[0].notes.allSatisfy(results[1].notes.contains))
     #expect(!results[0].hasNewBrokenEntryPoint || !results[0].regressions.isEmpty)
     return results[0]
   }
@@ -153,6 +153,11 @@ import Testing
       ["stack.yml": "services: {api: {image: 'shop/api:2'}}", "lock": lock], ["--image-lock", "lock"])
     #expect(plan.application["s_api"].paths == ["/data"])
     #expect(plan.assumptions.contains("shop/api:2 declares what the lock has for shop/api:1"))
+  }
+
+  @Test func aBaselineOfAnEarlyComposeVersionCanBeRead() throws {
+    let files = ["stack.yml": "version: '3'\nservices: {web: {image: nginx, ports: ['80:80'], volumes: ['/tmp:/tmp']}}"]
+    #expect(try compare(files, with: files, Self.nodes + ["--fault", "kill-task s_web"]).regressions.isEmpty)
   }
 
   @Test(arguments: 0..<4) func theReportsOwnFixPasses(seed: Int) throws {

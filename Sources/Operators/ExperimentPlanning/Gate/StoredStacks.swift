@@ -62,7 +62,8 @@ package struct StoredStacks: Sendable {
 
   private static func forms(of stack: LoadedStack, in plan: ExperimentPlan) -> (plain: JSON, hidden: JSON) {
     let paths = PortablePaths(of: plan)
-    let document = stack.definition.document
+    // The merged document has the long forms, which an early `version` does not allow.
+    let document = JSON.object((stack.definition.document.fields ?? []).filter { $0.key != "version" })
     let redactor = Redactor(serviceSpecs: plan.stacks.flatMap { $0.definition.services.map(\.spec) }, salt: 0)
     return (
       paths.mapPaths(in: document, paths.portable),
