@@ -1,3 +1,4 @@
+import SimKernel
 import SimBase
 import World
 
@@ -24,6 +25,8 @@ extension Simulation {
     persisted = read
     dropAllConnections()
     var plan = world.plan
+    // The laptop and the later machines come back from the saved inventory.
+    plan.nodes = Array(plan.nodes.prefix(world.laptop.index))
     var rng = SeededRNG(seed: plan.seed, label: "restart")
     plan.seed = rng.next()
     world = World(plan, from: read)

@@ -399,7 +399,8 @@ extension Manager {
     for (ref, deadline) in probes where deadline <= now {
       probes[ref] = nil
       let text = "could not connect to prospective new cluster member using its advertised address: "
-      sendReply(to: ref, reply: .refused(.unknownCodeError(text + "context deadline exceeded")), into: &out)
+      sendReply(
+        to: ref, reply: .refused(SwarmControlAPIError(.unavailable, text + "context deadline exceeded")), into: &out)
     }
   }
 }

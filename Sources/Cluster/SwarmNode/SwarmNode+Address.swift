@@ -12,6 +12,12 @@ extension SwarmNode {
 
   mutating func stopListeningOnManagerPort() { for address in listenAddresses { uplink.stopListening(at: address) } }
 
+  /// The `--listen-addr` of a simulated machine, if it is not the machine's own.
+  var foreignListenAddress: NetAddress? {
+    guard hosted == nil, !engine.config.behavesAsInFormat1, let address = listenAddresses.first else { return nil }
+    return address.ip == ip || address.isLocal ? nil : address
+  }
+
   private var listenAddresses: [NetAddress] {
     guard let identity = swarm?.identity, let first = NetAddress(identity.listenAddr, defaultPort: Self.managerPort)
     else { return [] }

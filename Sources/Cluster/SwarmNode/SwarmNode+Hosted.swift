@@ -63,7 +63,7 @@ extension SwarmNode {
         .daemon, "reload", actor: hosted?.id ?? "", attributes: [("labels", labels), ("name", hostname)], at: now)
       mutateEngineAndDeliverEvents(at: now) { engine, out in engine.recordEvent(event, into: &out) }
       reportNodeDescriptionToAgent(at: now)
-    case .cannotListen(let reason): handleListenFailure(reason, at: now)
+    case .cannotListen(let reason): handleListenFailure(reason, on: managerAddress, at: now)
     case .spareProcess(let pid): engine.sparePID = pid
     case .signal(let name, let pid):
       mutateEngineAndDeliverEvents(at: now) { engine, out in
@@ -82,8 +82,8 @@ extension SwarmNode {
   /// **Differs from Docker:** the node does not retry by itself.
   ///
   /// Source: moby/moby `daemon/cluster/swarm.go` (`Init`, `Join`), `daemon/cluster/noderunner.go` (`handleNodeExit`).
-  private mutating func handleListenFailure(_ reason: String, at now: Instant) {
-    guard let address = managerAddress, let member = swarm, let identity = member.identity else { return }
+  mutating func handleListenFailure(_ reason: String, on address: NetAddress?, at now: Instant) {
+    guard let address, let member = swarm, let identity = member.identity else { return }
     let refusal = APIError.listenError(on: address, reason: reason)
     if let waiting = member.waiting {
       completions.append((waiting, .swarm(.failure(refusal))))

@@ -190,6 +190,13 @@ extension SwarmNode {
 
   /// Connects to a known manager to request Raft membership.
   mutating func startRaftJoin(at now: Instant) {
+    if let address = foreignListenAddress {
+      if swarm?.raftJoin != nil { return handleListenFailure("cannot assign requested address", on: address, at: now) }
+      // The failure waits for the timer, since the caller goes on to start the agent.
+      swarm?.raftJoin = SwarmMembership.RaftJoinAttempt()
+      swarm?.raftJoin?.deadline = now + SwarmMembership.raftJoinPause
+      return
+    }
     if swarm?.raftJoin == nil { swarm?.raftJoin = SwarmMembership.RaftJoinAttempt() }
     startListeningOnManagerPort()
     let own = swarm?.identity?.advertiseAddr

@@ -39,7 +39,7 @@ public struct SwarmNode: Sendable {
   /// The machine's ID on the simulated network.
   public let host: HostID
   /// The machine's hostname.
-  public let hostname: String
+  public internal(set) var hostname: String
   /// The machine's IP address.
   public internal(set) var ip: String
   /// The storage of the node's Docker engine. It is copy-on-write because most simulation events leave the engine

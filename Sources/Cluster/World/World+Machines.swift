@@ -62,7 +62,7 @@ extension World {
     for (node, container) in zip(nodes, containers) {
       fleet.machines[container] = node.host
       refreshNodeFiles(of: node.host, shownIn: container)
-      if !faults.active.isEmpty { applyDiskAndClockFaults(to: node.host) }
+      if !faults.active.isEmpty { applyMachineFaults(to: node.host) }
       if isFrozen(node.host) { setNodeContainerPaused(for: node.host, isPaused: true) }
     }
   }

@@ -88,11 +88,12 @@ extension World {
 
   /// Boots a machine from its disk. If the machine is already on, starts only its Docker engine. If the engine fails to
   /// start, the machine stays on without it.
-  mutating func startMachine(_ host: HostID) {
+  mutating func startMachine(_ host: HostID, evenIfDisabled: Bool = false) {
     wakeProbes(using: .cluster)
     let flags = plan.nodes[host.index].daemon
     if host != laptop, flags.hosted == nil {
       if !isPoweredOn(host) { startFirewalldAtBootIfEnabled(on: host) }
+      guard evenIfDisabled || startsDockerAtBoot(host) else { return nodeSlots[host].runsWithoutEngine = true }
       let now = now
       if self[host].hasFolderEdits { forcedClusters += 1 }
       nodeSlots[host].runsWithoutEngine = !withNodeThenFlushSocketOperations(host) {
@@ -104,7 +105,7 @@ extension World {
     traffic.gossip.resetAfterRestart(host)
     traffic.balancer.resetRoundRobinPositions(of: host)
     if !faults.active.isEmpty {
-      applyDiskAndClockFaults(to: host)
+      applyMachineFaults(to: host)
       if traffic.clusters.contains(host), !self[host].engine.config.behavesAsInFormat1 {
         traffic.gossipNewcomers[host] = true
       }

@@ -30,8 +30,8 @@ public struct Firewall: Sendable, Equatable {
     }
   }
 
-  private let rules: [Rule]
-  private let fallback: Action
+  public let rules: [Rule]
+  public let fallback: Action
 
   public init(_ rules: [Rule], otherwise fallback: Action) {
     self.rules = rules

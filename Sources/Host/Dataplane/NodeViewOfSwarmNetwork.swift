@@ -76,10 +76,13 @@ public struct NodeViewOfSwarmNetwork: Sendable {
     let isForTasks = name.hasPrefix("tasks.")
     let service = isForTasks ? String(name.dropFirst(6)) : name
     let tasks = endpoints.filter { $0.record.service?.hasName(service) ?? false }
-    if !isForTasks, let address = tasks.lazy.compactMap({ $0.record.service?.virtualAddress }).first {
-      // The service name resolves as long as any task exists, even one that is stopping.
-      return [address]
+    // A service's name resolves as long as any task exists, even one that is stopping. Services may share an alias.
+    var virtualAddresses: [IPv4Address] = []
+    for task in tasks where !isForTasks {
+      guard let address = task.record.service?.virtualAddress, !virtualAddresses.contains(address) else { continue }
+      virtualAddresses.append(address)
     }
+    if !virtualAddresses.isEmpty { return virtualAddresses }
     var found = tasks.filter { !$0.isDisabled }.map(\.record.address)
     if found.isEmpty && !isForTasks {
       found = endpoints.filter { !$0.isDisabled && $0.record.hasName(name) }.map(\.record.address)

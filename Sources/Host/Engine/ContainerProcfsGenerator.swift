@@ -22,6 +22,8 @@ struct ContainerProcfsGenerator: Sendable {
   let memory: UInt64
   let architecture: MachineArchitecture
   let isDiskFull: Bool
+  /// Whether the container stands for a node's machine.
+  let isNode: Bool
   let now: Instant
 
   /// Returns the generated files of the container's `/proc` and `/sys`.
@@ -170,7 +172,7 @@ extension Engine {
       hasInit: usesInitProcess(container), mounts: container.mounts,
       injectedFiles: memory.injectedFiles[containerNumber] ?? [],
       cpus: hardware.cpus, memory: hardware.memory, architecture: hardware.architecture,
-      isDiskFull: machineFaults(in: container.id).isDiskFull,
+      isDiskFull: machineFaults(in: container.id).isDiskFull, isNode: isNodeContainer(containerNumber),
       now: now)
   }
 }

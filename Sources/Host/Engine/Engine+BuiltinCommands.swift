@@ -110,6 +110,14 @@ extension Engine {
       let reason =
         container.host.value.isPrivileged ? "not modelled; use a Docker volume" : "permission denied (are you root?)"
       return BuiltinCommandResult(code: 1, error: "mount: \(reason)\n")
+    case "nginx" where lookUpPersonaReadOnly(of: containerNumber).dumpsNginxConfig(arguments):
+      return arguments.contains("-c")
+        ? BuiltinCommandResult(
+          code: 1, error: "nginx: -c is not modelled with -T; leave it out to use the container's own configuration\n")
+        : dumpNginxConfig(in: containerNumber)
+    case "hostname" where arguments.count == 1 && isNodeContainer(containerNumber):
+      let stored = String(decoding: readFile(at: "/etc/hostname", in: containerNumber) ?? [], as: UTF8.self).trimmed()
+      if !stored.isEmpty { return BuiltinCommandResult(output: stored + "\n") }
     case "ping":
       // Busybox's ping needs a raw socket.
       guard lookUpPersonaReadOnly(of: containerNumber).isPlainBusybox,
@@ -186,7 +194,8 @@ extension Engine {
     var network: InterfaceListing {
       InterfaceListing(
         interfaces: networkInterfaces(of: container, containerNumber: containerNumber),
-        isBusybox: (memory.personas[container.image]?.value.toolbox ?? .busybox) == .busybox)
+        isBusybox: (memory.personas[container.image]?.value.toolbox ?? .busybox) == .busybox,
+        areDown: isNodeContainer(containerNumber) && machineFaults(in: container.id).isLinkDown)
     }
     switch tool {
     case .hostname: return InspectionTool.runHostname(options, in: container)

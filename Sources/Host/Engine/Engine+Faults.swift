@@ -4,6 +4,7 @@ import Workloads
 /// The injected machine faults that are visible to an engine and its containers.
 public struct ActiveMachineFaults: Sendable, Equatable {
   public var isDiskFull: Bool = false
+  public var isLinkDown: Bool = false
   /// How far the machine's clock is ahead of simulated time.
   public var clockSkew: Duration = .zero
 

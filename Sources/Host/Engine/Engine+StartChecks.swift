@@ -12,6 +12,11 @@ extension Engine {
     if config.library.value.enforcesStartChecks, let message = legacyClientStartError(of: containerNumber) {
       return failAtStart(containerNumber, message: message, exitCode: 1)
     }
+    if config.library.value.enforcesStartChecks, startsNginxAsDaemon(containerNumber) {
+      memory.running[existing: containerNumber].launch = .program(
+        Shared(SimulatedProgram(ending: .exit(0), onStop: .none)))
+      return
+    }
     let imageID = disk.containers[existing: containerNumber].image
     let needsChecks = disk.images.read(imageID) {
       $0.architecture != nil || ImageCatalog.profile(for: $0.persona)?.model.startChecks != nil

@@ -38,7 +38,9 @@ struct MountTable {
     let half = Int64(kernel.memory >> 11)
     let shared = host.shmSize > 0 ? host.shmSize >> 10 : 65_536
     rows = [
-      Row("overlay", "/", "overlay", host.isReadOnly ? "ro,relatime" : "rw,relatime", size: disk),
+      kernel.isNode
+        ? Row("/dev/vda1", "/", "ext4", "rw,relatime", size: disk)
+        : Row("overlay", "/", "overlay", host.isReadOnly ? "ro,relatime" : "rw,relatime", size: disk),
       Row("proc", "/proc", "proc", "rw,nosuid,nodev,noexec,relatime"),
       Row("tmpfs", "/dev", "tmpfs", "rw,nosuid,size=65536k,mode=755", size: 65_536),
       Row("devpts", "/dev/pts", "devpts", "rw,nosuid,noexec,relatime,gid=5,mode=620,ptmxmode=666"),
@@ -47,6 +49,7 @@ struct MountTable {
       Row("mqueue", "/dev/mqueue", "mqueue", "rw,nosuid,nodev,noexec,relatime"),
       Row("shm", "/dev/shm", "tmpfs", "rw,nosuid,nodev,noexec,relatime,size=\(shared)k", size: shared),
     ].filter { row in !kernel.mounts.contains { $0.target == row.path } }
+    if kernel.isNode { return }
     var own = kernel.mounts.filter { $0.kind == .tmpfs }.map { MountTable.makeTmpfsRow(for: $0, defaultSize: half) }
     own += kernel.injectedFiles.map { Row("tmpfs", $0.path, "tmpfs", "ro,relatime", size: half) }
     for mount in kernel.mounts where mount.kind != .tmpfs {

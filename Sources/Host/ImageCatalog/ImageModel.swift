@@ -12,6 +12,7 @@ public struct ImageModel: Sendable {
     case nginx, httpd, traefik, caddy, haproxy, otherProxy
     case whoami, httpEcho, redis, registry, rows, opaque, page, visualizer, portainer
     case visitCounter, friendlyHello, accounts, quotes, vips, eureka, springBoot, boards, vote, result, voteWorker
+    case shop
   }
 
   /// The main programs that do more than log a line and serve.

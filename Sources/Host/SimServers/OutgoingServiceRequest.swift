@@ -23,6 +23,8 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
   public var resultTemplate: PlaceholderTemplate?
   /// The time after which the call fails.
   public var timeout = Duration.seconds(5)
+  /// The password with which a Redis call logs in, unless it is empty.
+  var redisPassword: PlaceholderTemplate = ""
   let question: ProtocolPayload
 
   private init(_ name: String, _ question: ProtocolPayload, otherwise: PlaceholderTemplate?) {

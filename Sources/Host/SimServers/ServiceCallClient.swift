@@ -12,7 +12,7 @@ struct ServiceCallClient: Sendable {
     case web(HTTPMessageReader)
     /// Parses a Redis reply. If `takesLast` is true, only the last element of an array reply becomes the result.
     /// `BLPOP` needs this, because it replies with the list's name followed by the element.
-    case redis(RedisProtocolParser, takesLast: Bool)
+    case redis(RedisProtocolParser, takesLast: Bool, awaitsLogin: Bool)
     case line([UInt8])
   }
 
@@ -24,12 +24,20 @@ struct ServiceCallClient: Sendable {
     var reader: ResponseParser
     var deadline: Instant
     var probeRequestID: Int?
+    var hostName: String = ""
+  }
+
+  private enum Ending {
+    case answered([UInt8])
+    case failed(String)
   }
 
   /// A finished call; `result` is nil if it failed.
   struct CallResult {
     var call: Int
     var result: [UInt8]?
+    /// Which call has failed, and why.
+    var error: String = ""
   }
 
   private var calls: SortedMap<Int, InFlightServiceCall> = [:]
@@ -68,9 +76,11 @@ struct ServiceCallClient: Sendable {
     case .redis(let address, let arguments):
       host = context.renderString(address)
       usualPort = 6379
-      question = RedisReply.array(arguments.map { .bulk(context.render($0)) }).bytes
+      let password = context.render(call.redisPassword)
+      let login = password.isEmpty ? [] : RedisReply.array([.bulk(Array("AUTH".utf8)), .bulk(password)]).bytes
+      question = login + RedisReply.array(arguments.map { .bulk(context.render($0)) }).bytes
       let name = arguments.first.map { context.renderString($0).uppercased() }
-      reader = .redis(RedisProtocolParser(), takesLast: name == "BLPOP" || name == "BRPOP")
+      reader = .redis(RedisProtocolParser(), takesLast: name == "BLPOP" || name == "BRPOP", awaitsLogin: !login.isEmpty)
     case .rows(let address, let line):
       host = context.renderString(address)
       usualPort = 5432
@@ -89,7 +99,7 @@ struct ServiceCallClient: Sendable {
     last += 1
     var began = InFlightServiceCall(
       host: nil, port: port, addresses: [], question: question, reader: reader, deadline: context.now + call.timeout,
-      probeRequestID: context.programEnvironment.probeRequest?.id)
+      probeRequestID: context.programEnvironment.probeRequest?.id, hostName: String(name))
     if let address = IPv4Address(String(name)) {
       out.post(.dial(.outgoing(last), to: SocketAddress(address, port)))
     } else {
@@ -123,47 +133,58 @@ struct ServiceCallClient: Sendable {
         if case .addresses(let addresses) = answer { calls[existing: number].addresses = addresses[...] }
         calls[existing: number].host = nil
         if !tryConnectToNextAddress(callID: number, into: &out) {
-          failed.append(finishCall(callID: number, result: nil))
+          failed.append(finishCall(callID: number, as: .failed("no such host")))
         }
       }
       return failed
     case .connected(.outgoing(let number)):
       if let call = calls[number] { out.post(.send(.outgoing(number), call.question)) }
-    case .failed(.outgoing(let number), _):
+    case .failed(.outgoing(let number), let failure):
       if calls.contains(number), !tryConnectToNextAddress(callID: number, into: &out) {
-        return [finishCall(callID: number, result: nil)]
+        return [finishCall(callID: number, as: .failed(Self.reason(for: failure)))]
       }
     case .received(.outgoing(let number), let bytes):
       guard calls.contains(number) else { break }
       if let answer = ServiceCallClient.parseCallResultIfComplete(bytes, with: &calls[existing: number].reader) {
         out.post(.close(.outgoing(number)))
-        return [finishCall(callID: number, result: answer.result)]
+        return [finishCall(callID: number, as: answer)]
       }
     case .finished(.outgoing(let number)):
       guard let call = calls[number] else { break }
       out.post(.close(.outgoing(number)))
       if case .web(var reader) = call.reader, let answer = reader.finishAtEndOfStream() {
-        return [finishCall(callID: number, result: ServiceCallClient.bodyIfSuccessful(of: answer))]
+        return [finishCall(callID: number, as: Self.ending(with: answer))]
       }
-      return [finishCall(callID: number, result: nil)]
+      return [finishCall(callID: number, as: .failed("unexpected EOF"))]
     case .reset(.outgoing(let number)):
-      if calls.contains(number) { return [finishCall(callID: number, result: nil)] }
+      if calls.contains(number) { return [finishCall(callID: number, as: .failed("connection reset by peer"))] }
     case .answered(.outgoing(let number), let response):
       guard calls.contains(number) else { break }
       let missingSocket: JSON = ["message": "connect ENOENT /var/run/docker.sock"]
-      return [finishCall(callID: number, result: response?.body ?? Array(missingSocket.text.utf8))]
+      return [finishCall(callID: number, as: .answered(response?.body ?? Array(missingSocket.text.utf8)))]
     case .due:
       let late = calls.filter { $0.value.deadline <= now }.map(\.key)
-      for number in late { cancelCall(number, into: &out) }
-      return late.map { CallResult(call: $0, result: nil) }
+      for number in late where calls[number]?.host == nil { out.post(.close(.outgoing(number))) }
+      return late.map { finishCall(callID: $0, as: .failed(Self.reason(for: .timedOut))) }
     default: break
     }
     return []
   }
 
-  private mutating func finishCall(callID: Int, result: [UInt8]?) -> CallResult {
-    calls[callID] = nil
-    return CallResult(call: callID, result: result)
+  private mutating func finishCall(callID: Int, as ending: Ending) -> CallResult {
+    guard let call = calls.removeValue(callID) else { return CallResult(call: callID) }
+    return switch ending {
+    case .answered(let result): CallResult(call: callID, result: result)
+    case .failed(let reason): CallResult(call: callID, error: "call to \(call.hostName):\(call.port) failed: \(reason)")
+    }
+  }
+
+  private static func reason(for failure: ConnectFailure) -> String {
+    switch failure {
+    case .refused: "connection refused"
+    case .noRoute: "no route to host"
+    case .timedOut: "i/o timeout"
+    }
   }
 
   /// Connects to the call's next address. Returns false if none is left.
@@ -174,31 +195,32 @@ struct ServiceCallClient: Sendable {
   }
 
   /// Parses more response bytes. Returns nil while the response is incomplete.
-  private static func parseCallResultIfComplete(_ bytes: [UInt8], with parser: inout ResponseParser) -> (
-    result: [UInt8]?, Void
-  )? {
+  private static func parseCallResultIfComplete(_ bytes: [UInt8], with parser: inout ResponseParser) -> Ending? {
     switch parser {
     case .web(var web):
-      guard let answers = try? web.parse(bytes) else { return (nil, ()) }
+      guard let answers = try? web.parse(bytes) else { return .failed("malformed response") }
       parser = .web(web)
-      return answers.first { ($0.status ?? 0) >= 200 }.map { (bodyIfSuccessful(of: $0), ()) }
-    case .redis(var redis, let takesLast):
-      guard let replies = try? redis.parse(bytes) else { return (nil, ()) }
-      parser = .redis(redis, takesLast: takesLast)
-      if takesLast, case .array(let parts)? = replies.first { return (parts.last?.text, ()) }
-      return replies.first.map { ($0.text, ()) }
+      return answers.first { ($0.status ?? 0) >= 200 }.map(ending)
+    case .redis(var redis, let takesLast, let awaitsLogin):
+      guard let replies = try? redis.parse(bytes) else { return .failed("malformed response") }
+      parser = .redis(redis, takesLast: takesLast, awaitsLogin: awaitsLogin && replies.isEmpty)
+      for case .error(let message) in replies { return .failed(message) }
+      let reply = replies.dropFirst(awaitsLogin ? 1 : 0).first
+      if takesLast, case .array(let parts)? = reply { return .answered(parts.last?.text ?? []) }
+      return reply?.text.map(Ending.answered)
     case .line(var line):
       line += bytes
       parser = .line(line)
       guard let end = line.firstIndex(of: 10) else { return nil }
-      return (line.starts(with: "ERROR".utf8) ? nil : Array(line[..<end]), ())
+      return line.starts(with: "ERROR".utf8)
+        ? .failed(String(decoding: line[..<end], as: UTF8.self)) : .answered(Array(line[..<end]))
     }
   }
 
-  private static func bodyIfSuccessful(of response: HTTPWireMessage) -> [UInt8]? {
-    if (response.status ?? 500) >= 400 { return nil }
+  private static func ending(with response: HTTPWireMessage) -> Ending {
+    if (response.status ?? 500) >= 400 { return .failed(response.start) }
     // Drop the trailing newline, because the result is embedded in another page.
-    return response.body.last == 10 ? response.body.dropLast() : response.body
+    return .answered(response.body.last == 10 ? response.body.dropLast() : response.body)
   }
 
   private static func encodeHTTPRequest(method: String, path: String, host: String, body: [UInt8]?) -> [UInt8] {

@@ -260,7 +260,8 @@ struct WebServer: Sendable {
       if exchange.nextCall == exchange.route.calls.count {
         exchanges[socket] = nil
         if let content = exchange.route.content { templateContext.results.append(content.render(in: templateContext)) }
-        sendReply(exchange.route.reply, templateContext: templateContext, on: socket, into: &out)
+        let emptyReply = exchange.results.last?.bytes == [] ? exchange.route.replyToEmptyResult : nil
+        sendReply(emptyReply ?? exchange.route.reply, templateContext: templateContext, on: socket, into: &out)
         break
       }
       if let call = caller.startCallReturningID(
@@ -270,7 +271,8 @@ struct WebServer: Sendable {
         callers[call] = socket
         return
       }
-      recordServiceCallResult(nil, on: socket, templateContext: templateContext, into: &out)
+      recordServiceCallResult(
+        nil, error: "a call has an invalid address", on: socket, templateContext: templateContext, into: &out)
     }
   }
 
@@ -288,7 +290,7 @@ struct WebServer: Sendable {
   /// Records the result of a service call that a pending HTTP request was waiting for. If the call failed and has no
   /// fallback, sends an error response to the client.
   private mutating func recordServiceCallResult(
-    _ result: [UInt8]?, on socket: SocketID, templateContext context: TemplateRenderingContext,
+    _ result: [UInt8]?, error: String, on socket: SocketID, templateContext context: TemplateRenderingContext,
     into out: inout Outbox<NetworkProgramAction>
   ) {
     guard let exchange = exchanges[socket] else { return }
@@ -306,6 +308,8 @@ struct WebServer: Sendable {
     }
     exchanges[socket] = nil
     if let failure = exchange.route.failure {
+      var context = context
+      context.results.append(TemplateVariable(name: "call-error", bytes: Array(error.utf8)))
       sendReply(failure, templateContext: context, on: socket, into: &out)
     } else {
       sendErrorPage(status: 500, templateContext: context, on: socket, into: &out)
@@ -324,7 +328,8 @@ struct WebServer: Sendable {
         programEnvironment: context, now: now, request: exchange.request, remote: connection.remote,
         number: exchange.number,
         results: exchange.results)
-      recordServiceCallResult(outcome.result, on: socket, templateContext: templateContext, into: &out)
+      recordServiceCallResult(
+        outcome.result, error: outcome.error, on: socket, templateContext: templateContext, into: &out)
       resumePendingRequest(on: socket, in: context, at: now, into: &out)
     }
   }

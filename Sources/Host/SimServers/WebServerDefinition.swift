@@ -82,6 +82,8 @@ public struct HTTPServerRoute: Hashable, Sendable {
   /// Whether the route accepts WebSocket connections and echoes their frames.
   public var echoesSocket = false
   var content: ComputedPageContent?
+  /// The response if the last call finds nothing; nil to send `reply` then too.
+  var replyToEmptyResult: HTTPResponseTemplate?
 
   /// Creates a route. A nil `method` accepts every method.
   public init(

@@ -30,6 +30,7 @@ public enum WellKnownImageServers {
     case .eureka: .site(eureka)
     case .springBoot: .site(makeSpringBootSite())
     case .boards: .site(placeholderSite(title: "Boards", flavor: .express))
+    case .shop: .site(shop)
     case .vote: .site(vote)
     case .result: .site(result)
     case .voteWorker: .worker(voteWorker)

@@ -32,7 +32,7 @@ extension NodeAdminCommands {
   }
 
   private static let equivalents: [(names: String, advice: String)] = [
-    ("iptables ip6tables iptables-save nft", "use `ufw`, `firewall-cmd` or `swarmlab chaos block-port NODE PORT`"),
+    ("ip6tables iptables-save nft", "use `ufw`, `firewall-cmd` or `swarmlab chaos block-port NODE PORT`"),
     ("tc", "use `swarmlab chaos slow NODE 100ms` or `swarmlab chaos lossy NODE 10%`"),
     ("ssh scp rsync sftp", "the prompts of the laptop and of the nodes have `ssh` and `scp`"),
     ("git svn", "a lab cannot reach a repository; paste each file that you need after `cat >FILE <<'EOF'`"),
@@ -48,7 +48,7 @@ extension NodeAdminCommands {
       "use `apt-get install` or `apk add`; Docker, ufw and firewalld are installed, and `apt list` shows Docker's upgrades"
     ),
     ("nano vim emacs", "write files with `cat >FILE <<EOF` or `sed -i`"),
-    ("timedatectl ntpdate chronyc hwclock", "use `swarmlab chaos skew NODE 2h`"),
+    ("ntpdate chronyc hwclock", "use `swarmlab chaos skew NODE 2h`"),
     ("netplan nmcli dhclient", "change a node's address on the laptop, with `docker network connect --ip`"),
     ("stress stress-ng fallocate", "use `swarmlab chaos oom TASK`, `swarmlab chaos fill-disk NODE` or `swarmlab load`"),
     (
@@ -56,7 +56,6 @@ extension NodeAdminCommands {
       "the dashboard shows the traffic, and `docker network inspect -v NETWORK` where a service's address leads"
     ),
     ("killall", "use `systemctl stop docker` or `swarmlab chaos kill NODE`"),
-    ("dmesg", "use `journalctl -u docker`"),
     ("lsof nmap", "use `netstat -tuln` or `nc -z HOST PORT`"),
     ("usermod groupmod su", "every shell on a node is root's"),
     ("tree", "use `find .`"),

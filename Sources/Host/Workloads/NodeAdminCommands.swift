@@ -5,8 +5,8 @@ public enum NodeAdminCommands {
   /// The names of the administration commands that affect more than the node they run on. The simulation of the whole
   /// cluster (`World`) runs them.
   static let names: [String] = [
-    "apt-cache", "apt-mark", "exportfs", "firewall-cmd", "halt", "journalctl", "poweroff", "reboot", "service",
-    "shutdown", "systemctl", "ufw",
+    "apt-cache", "apt-mark", "dmesg", "exportfs", "firewall-cmd", "halt", "hostnamectl", "iptables", "journalctl",
+    "poweroff", "reboot", "service", "shutdown", "systemctl", "timedatectl", "ufw",
   ]
 
   /// Parses a node administration command into the normalized form that the cluster simulation (`World`) runs. Returns

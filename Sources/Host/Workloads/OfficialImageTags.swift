@@ -18,10 +18,16 @@ enum OfficialImageTags {
     if isTraefik, LegacyDockerClient.traefikCodeNames.contains(String(tag.prefix { $0 != "-" })) { return true }
     let hasMark = isTraefik && tag.hasPrefix("v")
     let parts = (hasMark ? tag.dropFirst() : tag[...]).split(separator: "-", omittingEmptySubsequences: false)
-    return zip(parts, 0...).allSatisfy { part, index in
-      index == 0 && (part.first?.isNumber ?? false)
-        ? isPlausibleVersion(part, notNewerThan: newest) : isTagVariantName(part)
-    }
+    guard parts[0].first?.isNumber == true else { return parts.allSatisfy(isTagVariantName) }
+    return isPlausibleVersion(parts[0], notNewerThan: newest) && parts.allSatisfy { !$0.isEmpty && !isMisspelled($0) }
+  }
+
+  /// Returns whether a suffix is nearly a known variant, as `alpnie` is. Any other suffix of a version may exist.
+  private static func isMisspelled(_ text: Substring) -> Bool {
+    let word = String(text.prefix { !$0.isNumber })
+    guard word.count >= 4, !isTagVariantName(text) else { return false }
+    let names = variants.sorted()
+    return names.contains { $0.sorted() == word.sorted() } || closestMatch(to: word, among: names, within: 1) != nil
   }
 
   /// Returns whether the text is a build date, or a version no newer than `newest`.

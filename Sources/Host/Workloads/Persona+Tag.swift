@@ -1,3 +1,4 @@
+import ImageCatalog
 import EngineTypes
 import SimBase
 import SimServers
@@ -19,10 +20,21 @@ extension Persona {
       let missing = max(0, 2 - version.count { $0 == "." })
       persona.release = version + String(repeating: ".0", count: missing)
     }
+    persona.nameReleaseInServerHeader()
     if tag.includes("alpine"), toolbox == .debian {
       persona.isAlpine = true
       persona.extraTools += StandardToolSet.busyboxOnly.sorted()
     }
     return persona
+  }
+
+  private mutating func nameReleaseInServerHeader() {
+    guard let release, guessedOriginal == nil, case .site(var site)? = services.first?.server else { return }
+    switch catalogModel?.servers.first?.kind {
+    case .nginx where site.style == .nginx: site.server = "nginx/\(release)"
+    case .httpd where site.style == .apache: site.server = "Apache/\(release) (Unix)"
+    default: return
+    }
+    services[0].server = .site(site)
   }
 }

@@ -9,7 +9,7 @@ extension Persona {
   public func canRunAsExternalCommand(_ commandLine: [String]) -> Bool {
     let name = LocallyBuiltImage.baseName(commandLine.first ?? "")
     return hasTool(named: name) || isServerCommandInUnknownImage(commandLine) || isListedToolOfUnknownImage(name)
-      || commandLine.first.flatMap(entrypointScript) != nil
+      || commandLine.first.flatMap(entrypointScript) != nil || dumpsNginxConfig(commandLine)
   }
 
   /// Returns the program that simulates a command of the shell; nil if the engine must run or refuse the command.
@@ -20,6 +20,7 @@ extension Persona {
     if let script = arguments.first.flatMap(entrypointScript) {
       arguments = commandLineAfterEntrypoint([script] + arguments.dropFirst())
     }
+    if dumpsNginxConfig(arguments) { return nil }
     if let program = simulatedProgram(for: arguments) { return program }
     if isMain, launchesApplication(arguments) { return fallbackProgram }
     if hasTool(named: LocallyBuiltImage.baseName(arguments.first ?? "")) || isServerCommandInUnknownImage(arguments) {

@@ -189,6 +189,7 @@ extension Persona {
     guard let first = commandLine.first else { throw .notOnPath("") }
     let name = String(first.split(separator: "/").last ?? "")
     let isBare = !first.contains("/")
+    if dumpsNginxConfig(commandLine) { return .command(commandLine) }
     if let program = simulatedProgram(for: commandLine) { return .program(program) }
     if isMain, launchesApplication(commandLine) { return .program(fallbackProgram) }
     if isBare || Persona.toolDirectories.contains(where: { first == $0 + name }) {
@@ -215,6 +216,12 @@ extension Persona {
       return Shared(refusal)
     }
     return program
+  }
+
+  /// Returns whether a command line is `nginx -T`. The engine runs that, since it has the container's files.
+  public func dumpsNginxConfig(_ commandLine: [String]) -> Bool {
+    commandLine.dropFirst().contains { $0 == "-T" || $0 == "-qT" || $0 == "-Tq" } && proxyKind == .nginx
+      && LocallyBuiltImage.baseName(commandLine[0]) == "nginx"
   }
 
   private static let toolDirectories = ["/bin/", "/usr/bin/", "/sbin/", "/usr/sbin/", "/usr/local/bin/"]

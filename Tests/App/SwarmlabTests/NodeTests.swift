@@ -19,6 +19,23 @@ import Testing
     ).lines
   }
 
+  @Test func aNewHostnameAndADisabledEngineLastAndCanBeRewound() throws {
+    let found = try lines(
+      up: "--workers 2",
+      """
+      show() {
+        swarmlab clock advance 90s --name $1 >&2
+        swarmlab exec --name $1 manager1 docker node ls -f role=worker --format '{{.Hostname}} {{.Status}}' | xargs
+      }
+      on worker1 'hostnamectl set-hostname box'; on worker2 'systemctl disable --now docker'; show lab
+      on worker1 'hostnamectl set-hostname undone'; swarmlab clock rewind >&2; show lab
+      swarmlab fork copy >&2; show copy
+      swarmlab save one.swarmlab >&2; swarmlab up --name saved --from one.swarmlab >&2; show saved
+      swarmlab stop >&2; swarmlab up >&2; show lab
+      """)
+    #expect(found == Array(repeating: "box Ready worker2 Down", count: 5))
+  }
+
   @Test("a node follows its container's networks, and keeps a new address when the lab starts again") func address()
     throws
   {

@@ -114,6 +114,8 @@ extension SwarmJoinRequest {
     self.init(remote: remote, token: parameters.token)
     listenPort = listen.port
     advertiseAddr = advertise
+    // A worker does not listen, so a foreign address fails only once the node becomes a manager.
+    if !NodeNetworkInterfaces(node).canBind(listen) { listenIP = listen.ip }
     if node.hosted != nil {
       listenIP = listen.ip
       if advertise == nil && listen.ip != NetAddress.anyIP { advertiseAddr = listen }

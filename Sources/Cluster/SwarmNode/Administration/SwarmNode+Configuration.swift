@@ -18,11 +18,26 @@ extension SwarmNode {
         throw .init(text: "failed to start cluster component: \(reason)")
       }
       engine.config.daemon = configured
+      loadHostname(at: now)
       return true
     } catch {
       journal.appendEntry(.failed(error.text), at: now)
       return false
     }
+  }
+
+  public static func isValidHostname(_ name: String) -> Bool {
+    (1...64).contains(name.count) && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || ".-".contains($0)) }
+  }
+
+  /// Takes the name that a user has written to `/etc/hostname`, and reports it to the managers.
+  public mutating func loadHostname(at now: Instant) {
+    guard let name = engine.machineFiles.readText("/etc/hostname")?.trimmed(), Self.isValidHostname(name),
+      name != hostname
+    else { return }
+    hostname = name
+    engine.hostname = name
+    if isUp { reportNodeDescriptionToAgent(at: now) }
   }
 
   /// Reloads the daemon's configuration from `daemon.json`, as `dockerd` does on SIGHUP.

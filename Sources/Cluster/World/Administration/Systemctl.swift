@@ -57,7 +57,25 @@ struct Systemctl {
     isQuiet = options.contains("-q") || options.contains("--quiet")
   }
 
-  static func statusOfDocker(state: String, journal: DockerdJournal, hostname: String) -> NodeAdminCommandResult {
+  static func listsFailedUnits(_ command: NodeAdminCommand) -> Bool {
+    let selectors: [String] = ["--failed", "--state=failed"]
+    let others: [String] = ["list-units", "--no-pager", "--no-legend", "--type=service", "--all"]
+    return command.arguments.contains(where: selectors.contains)
+      && command.arguments.allSatisfy((selectors + others).contains)
+  }
+
+  static func failedUnits(hasDockerFailed: Bool, for command: NodeAdminCommand) -> NodeAdminCommandResult {
+    let row = "● docker.service loaded failed failed Docker Application Container Engine\n"
+    if command.arguments.contains("--no-legend") { return NodeAdminCommandResult(output: hasDockerFailed ? row : "") }
+    return NodeAdminCommandResult(
+      output: hasDockerFailed
+        ? "  UNIT           LOAD   ACTIVE SUB    DESCRIPTION\n\(row)\n1 loaded units listed.\n"
+        : "  UNIT LOAD ACTIVE SUB DESCRIPTION\n0 loaded units listed.\n")
+  }
+
+  static func statusOfDocker(state: String, isEnabled: Bool, journal: DockerdJournal, hostname: String)
+    -> NodeAdminCommandResult
+  {
     let (mark, detail) =
       switch state {
       case "active": ("●", "running")
@@ -68,7 +86,7 @@ struct Systemctl {
       separator: " ")
     let head = """
       \(mark) docker.service - Docker Application Container Engine
-           Loaded: loaded (/lib/systemd/system/docker.service; enabled; preset: enabled)
+           Loaded: loaded (/lib/systemd/system/docker.service; \(isEnabled ? "enabled" : "disabled"); preset: enabled)
            Active: \(state) (\(detail)) since \(since) UTC
              Docs: https://docs.docker.com
 

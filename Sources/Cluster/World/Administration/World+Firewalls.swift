@@ -77,13 +77,30 @@ extension World {
   }
 
   mutating func applyActiveFirewallRules(on host: HostID) {
-    let firewalls = FirewallTool.allCases.filter { faults.contains(.firewall(host, $0)) }.map { tool in
+    network.setFirewalls(enabledFirewalls(of: host), of: host, at: now)
+    firewallRevision += 1
+  }
+
+  /// Returns the faults that close ports of a node, as a firewall.
+  func closedPorts(of host: HostID) -> Firewall {
+    let rules = faults.active.compactMap { active -> Firewall.Rule? in
+      switch active.fault {
+      case .blockPort(host, let port, let transport):
+        Firewall.Rule(.drop, ports: port...port, isForDatagrams: transport.map { $0 == .udp }, source: nil)
+      case .rejectPort(host, let port, let transport):
+        Firewall.Rule(.prohibit, ports: port...port, isForDatagrams: transport.map { $0 == .udp }, source: nil)
+      default: nil
+      }
+    }
+    return Firewall(rules, otherwise: .allow)
+  }
+
+  func enabledFirewalls(of host: HostID) -> [Firewall] {
+    FirewallTool.allCases.filter { faults.contains(.firewall(host, $0)) }.map { tool in
       let rules = readFirewallRules(at: tool.activePath, on: host)
       let fallback = rules.last { $0.target == "default" }?.effect ?? (tool == .ufw ? .drop : .prohibit)
       return Firewall(rules.flatMap { $0.filterRules ?? [] }, otherwise: fallback)
     }
-    network.setFirewalls(firewalls, of: host, at: now)
-    firewallRevision += 1
   }
 
   func isFirewalldEnabled(on host: HostID) -> Bool { self[host].engine.machineFiles.exists(Self.firewalldLink) }
@@ -99,7 +116,7 @@ extension World {
   }
 
   /// Writes a file on the node, or removes the file if `text` is nil.
-  private mutating func writeNodeFile(_ text: String?, to path: String, on host: HostID) {
+  mutating func writeNodeFile(_ text: String?, to path: String, on host: HostID) {
     let now = now
     changeFiles(of: host) { files in
       try? files.remove(path, recursive: true)

@@ -40,6 +40,11 @@ extension World {
         version: dockerVersion(of: command.host), files: self[command.host].engine.machineFiles)
     case "ufw": return try runFirewallProgram(of: .ufw, command)
     case "firewall-cmd": return try runFirewallProgram(of: .firewalld, command)
+    case "iptables":
+      return try Iptables(firewalls: [closedPorts(of: command.host)] + enabledFirewalls(of: command.host)).run(command)
+    case "dmesg": return try runDmesg(command)
+    case "timedatectl": return try runTimedatectl(command)
+    case "hostnamectl": return try runHostnamectl(command)
     case "netstat", "ss":
       return NetstatRow.list(listeningSockets(of: command.host), toolName: command.name, arguments: command.arguments)
     case "exportfs":
@@ -53,10 +58,7 @@ extension World {
 
   private func runJournalctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult
   {
-    // The machine's container is started a moment after the machine, so the boot is dated from its last exit.
-    let container = fleet.container(of: command.host).flatMap { self[laptop].engine.container($0) }
-    let boot: Instant = container?.state.finishedAt.map { $0 + .nanoseconds(1) } ?? .zero
-    let journalctl = try Journalctl(command, bootedAt: boot, at: now)
+    let journalctl = try Journalctl(command, bootedAt: bootTime(of: command.host), at: now)
     let entries = self[command.host].journal.entries
     let reply = journalctl.list(entries, after: command.progress, hostname: self[command.host].hostname)
     command.progress = entries.last?.number ?? 0

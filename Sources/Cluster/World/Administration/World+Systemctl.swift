@@ -1,3 +1,4 @@
+import Shell
 import Engine
 import SimBase
 import SimKernel
@@ -5,8 +6,16 @@ import SwarmNode
 
 /// Starts and stops a node's units, as `systemctl` asks.
 extension World {
+  /// The file by which a node remembers `systemctl disable docker`.
+  private static let disabledMarker: String = "/var/lib/systemd/docker.service.disabled"
+
+  func startsDockerAtBoot(_ host: HostID) -> Bool { !self[host].engine.machineFiles.exists(Self.disabledMarker) }
+
   mutating func runSystemctl(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult
   {
+    if Systemctl.listsFailedUnits(command) {
+      return Systemctl.failedUnits(hasDockerFailed: unitState(of: .docker, on: command.host) == "failed", for: command)
+    }
     let systemctl = try Systemctl(command)
     let verb = systemctl.verb
     if ["reboot", "poweroff", "halt"].contains(verb) {
@@ -45,8 +54,10 @@ extension World {
         output: (verb == "status" ? "Active: " : "") + state + "\n", code: state == "active" ? 0 : 3)
     case ("status", .docker):
       return Systemctl.statusOfDocker(
-        state: unitState(of: .docker, on: host), journal: self[host].journal, hostname: self[host].hostname)
-    case ("is-enabled", .firewall(.firewalld)) where !isFirewalldEnabled(on: host):
+        state: unitState(of: .docker, on: host), isEnabled: startsDockerAtBoot(host), journal: self[host].journal,
+        hostname: self[host].hostname)
+    case ("is-enabled", .firewall(.firewalld)) where !isFirewalldEnabled(on: host),
+      ("is-enabled", .docker) where !startsDockerAtBoot(host):
       return NodeAdminCommandResult(output: "disabled\n", code: 1)
     case ("is-enabled", _): return NodeAdminCommandResult(output: "enabled\n")
     case ("enable", .firewall(.firewalld)), ("disable", .firewall(.firewalld)):
@@ -62,7 +73,10 @@ extension World {
       reloadDaemon(of: host)
     case ("start", .docker), ("stop", .docker), ("restart", .docker):
       return try startStopOrRestartDocker(verb: verb, command: &command)
-    case ("enable", .docker) where isNow: return try startStopOrRestartDocker(verb: "start", command: &command)
+    case ("enable", .docker), ("disable", .docker):
+      let enables = verb == "enable"
+      if enables != startsDockerAtBoot(host) { writeNodeFile(enables ? nil : "", to: Self.disabledMarker, on: host) }
+      if isNow { return try startStopOrRestartDocker(verb: enables ? "start" : "stop", command: &command) }
     case ("start", .firewall(.ufw)), ("enable", .firewall(.ufw)):
       if faults.contains(.firewall(host, .ufw)) { break }
       return NodeAdminCommandResult(error: "swarmlab: the firewall stays inactive until `ufw enable`\n")
@@ -87,7 +101,7 @@ extension World {
     command.progress = 0
     if nodeSlots[host].isStopping { return NodeAdminCommandResult(code: nil) }
     if verb == "stop" || self[host].isUp { return NodeAdminCommandResult() }
-    withMachinePowerChanges { $0.startMachine(host) }
+    withMachinePowerChanges { $0.startMachine(host, evenIfDisabled: true) }
     if self[host].isUp { return NodeAdminCommandResult() }
     throw command.makeError(
       "Job for docker.service failed because the control process exited with error code.\n"

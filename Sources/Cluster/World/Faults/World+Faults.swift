@@ -154,6 +154,7 @@ extension World {
     switch fault {
     case .cut(let host):
       if faults.contains(fault) { network.disconnect(host) } else { network.reconnect(host, at: now) }
+      applyMachineFaults(to: host)
     case .block(let a, let b): applyLinkBlockingFaults(between: a, and: b)
     case .blockOneWay(let a, let b): network.setOneWayBlock(from: a, to: b, isBlocked: faults.contains(fault), at: now)
     case .partition(let some, let others):
@@ -161,15 +162,16 @@ extension World {
     case .blockPort(let host, let port, _), .rejectPort(let host, let port, _):
       applyPortBlockingFaults(toPort: port, of: host)
     case .slow(let host, _), .lossy(let host, _): applyLatencyAndLossFaults(to: host)
-    case .fullDisk(let host), .skew(let host, _): applyDiskAndClockFaults(to: host)
+    case .fullDisk(let host), .skew(let host, _): applyMachineFaults(to: host)
     case .firewall(let host, _): applyActiveFirewallRules(on: host)
     default: break
     }
   }
 
-  mutating func applyDiskAndClockFaults(to host: HostID) {
+  mutating func applyMachineFaults(to host: HostID) {
     var condition = ActiveMachineFaults()
     condition.isDiskFull = faults.contains(.fullDisk(host))
+    condition.isLinkDown = faults.contains(.cut(host))
     for case .skew(host, let duration) in faults.active.map(\.fault) { condition.clockSkew += duration }
     nodeSlots[host].node.setMachineFaultState(condition)
     guard hasLaptop, let container = fleet.container(of: host) else { return }

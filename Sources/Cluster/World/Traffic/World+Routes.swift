@@ -310,6 +310,12 @@ extension World {
       return routeToListener(
         on: container, port: target.port, over: transport, at: host, from: source, pathSoFar: pathSoFar)
     }
+    // The overlay's and the gossip's sockets drop a stray datagram without an ICMP error.
+    if transport == .udp, self[host].isUp, self[host].localState != .inactive,
+      [overlayPort(of: host), SwarmNode.gossipPort].contains(target.port)
+    {
+      return .silence
+    }
     if transport == .tcp, self[host].ownPorts.contains(target.port) {
       let port = ContainerPort(target.port, transport)
       return .reached(ConnectionDestination(host: host, container: nil, port: port, source: source), pathSoFar)

@@ -24,6 +24,11 @@ struct InterfaceListing {
   /// The container's interfaces, without the loopback.
   let interfaces: [Interface]
   let isBusybox: Bool
+  /// Whether they are those of a node that is cut off.
+  var areDown: Bool = false
+
+  private var flags: String { areDown ? "BROADCAST,MULTICAST" : "BROADCAST,MULTICAST,UP,LOWER_UP" }
+  private var state: String { areDown ? "DOWN" : "UP" }
 
   func runIP(_ options: ParsedToolArguments) throws(ToolArgumentError) -> BuiltinCommandResult {
     let query = try IPQuery(options)
@@ -90,8 +95,8 @@ struct InterfaceListing {
     }
     for one in interfaces {
       text += formatRow(
-        "\(one.name)@if\(one.number + 1)", state: "UP", addresses: "\(one.address)/\(one.subnet.prefixLength)",
-        link: "\(one.mac) <BROADCAST,MULTICAST,UP,LOWER_UP>")
+        "\(one.name)@if\(one.number + 1)", state: state, addresses: "\(one.address)/\(one.subnet.prefixLength)",
+        link: "\(one.mac) <\(flags)>")
     }
     return text
   }
@@ -144,8 +149,8 @@ struct InterfaceListing {
       if hasAddresses, query.family != .inet { text += "    inet6 ::1/128 scope host \n" + forever }
     }
     for one in interfaces {
-      let flags = isBusybox ? "<BROADCAST,MULTICAST,UP,LOWER_UP,M-DOWN>" : "<BROADCAST,MULTICAST,UP,LOWER_UP>"
-      let rest = isBusybox ? "qdisc noqueue " : "qdisc noqueue state UP group default "
+      let flags = isBusybox ? "<\(flags),M-DOWN>" : "<\(flags)>"
+      let rest = isBusybox && !areDown ? "qdisc noqueue " : "qdisc noqueue state \(state) group default "
       text += "\(one.number): \(one.name)@if\(one.number + 1): \(flags) mtu \(one.mtu) \(rest)\n"
       if hasLinks { text += "    link/ether \(one.mac) brd ff:ff:ff:ff:ff:ff\(isBusybox ? "" : " link-netnsid 0")\n" }
       if hasAddresses {
@@ -201,7 +206,7 @@ struct InterfaceListing {
       text += """
         \(one.name.padded(to: 10))Link encap:Ethernet  HWaddr \(one.mac.uppercased())  
                   inet addr:\(one.address)  Bcast:\(one.subnet.last)  Mask:\(one.mask)
-                  UP BROADCAST RUNNING MULTICAST  MTU:\(one.mtu)  Metric:1
+                  \(areDown ? "BROADCAST" : "UP BROADCAST RUNNING") MULTICAST  MTU:\(one.mtu)  Metric:1
                   RX packets:13 errors:0 dropped:0 overruns:0 frame:0
                   TX packets:3 errors:0 dropped:0 overruns:0 carrier:0
                   collisions:0 txqueuelen:0 

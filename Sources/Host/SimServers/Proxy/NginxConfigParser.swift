@@ -4,7 +4,7 @@ import SimSockets
 /// Parses nginx's configuration, including the templates that the nginx image expands at startup.
 ///
 /// Source: nginx.org/en/docs/http/request_processing.html.
-struct NginxConfigParser {
+package struct NginxConfigParser {
   struct Directive {
     let name: String
     let arguments: [String]
@@ -34,18 +34,36 @@ struct NginxConfigParser {
   private var config: ProxyConfig
   private var http: [Directive] = []
 
-  static func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool) -> ProxyConfig? {
-    let given = context.commandLineArguments(ofProgram: "nginx").drop { $0 != "-c" }.dropFirst().first
-    let path = given ?? "/etc/nginx/nginx.conf"
+  /// The files that were read, in order.
+  private var files: [(path: String, text: String)] = []
+
+  private var givenPath: String? {
+    programEnvironment.commandLineArguments(ofProgram: "nginx").drop { $0 != "-c" }.dropFirst().first
+  }
+  private var mainPath: String { givenPath ?? "/etc/nginx/nginx.conf" }
+
+  private init(_ context: ProgramEnvironment, assumesValidClients: Bool) {
     let start = context.startupScriptsAndArguments
     let hasOwnEntryPoint =
       context.readTextFile("/docker-entrypoint.sh").map { $0.hasPrefix("#!") && !$0.includes("docker-entrypoint.d") }
       ?? false
     let runsEntryPoint = start.contains { $0.includes("docker-entrypoint.sh") } || start.isEmpty
-    var reader = NginxConfigParser(
-      programEnvironment: context, fillsTemplates: runsEntryPoint && !hasOwnEntryPoint,
-      config: ProxyConfig(.nginx, assumesValidClients: assumesValidClients))
-    guard context.read(reader.templateOrConfigPath(for: path)) != nil || given != nil else { return nil }
+    programEnvironment = context
+    fillsTemplates = runsEntryPoint && !hasOwnEntryPoint
+    config = ProxyConfig(.nginx, assumesValidClients: assumesValidClients)
+  }
+
+  /// Returns the main configuration file and those that it includes, up to the first error.
+  package static func configFiles(in context: ProgramEnvironment) -> [(path: String, text: String)] {
+    var reader = NginxConfigParser(context, assumesValidClients: false)
+    _ = try? reader.parseConfigFile(reader.mainPath, depth: 0)
+    return reader.files
+  }
+
+  static func parseConfig(in context: ProgramEnvironment, assumesValidClients: Bool) -> ProxyConfig? {
+    var reader = NginxConfigParser(context, assumesValidClients: assumesValidClients)
+    let path = reader.mainPath
+    guard context.read(reader.templateOrConfigPath(for: path)) != nil || reader.givenPath != nil else { return nil }
     for name in context.list("/docker-entrypoint.d") ?? []
     where name.hasSuffix(".sh") && context.readTextFile("/docker-entrypoint.d/" + name)?.includes("/etc/nginx") == true
     {
@@ -97,7 +115,7 @@ struct NginxConfigParser {
     return SortedMap(names.map { (folder + "/" + $0, true) }).keys.filter { PathPattern(path).matches($0) }
   }
 
-  private func parseConfigFile(_ path: String, depth: Int) throws(SyntaxError) -> [Directive] {
+  private mutating func parseConfigFile(_ path: String, depth: Int) throws(SyntaxError) -> [Directive] {
     guard let text = try readConfigFile(path), depth < 10 else {
       // The simulated image lacks the standard include files of the real one.
       if path.hasSuffix("mime.types") || path.hasSuffix("_params") || path.hasSuffix("fastcgi.conf") { return [] }
@@ -105,6 +123,7 @@ struct NginxConfigParser {
       if config.assumesValidClients, path.hasPrefix("/etc/letsencrypt/") { return [] }
       throw SyntaxError(text: "open() \"\(path)\" failed (2: No such file or directory)")
     }
+    if !files.contains(where: { $0.path == path }) { files.append((path, text)) }
     var open = [(words: [String], origin: String, body: [Directive])]()
     var arguments = [String]()
     var line = 1

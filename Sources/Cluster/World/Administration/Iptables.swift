@@ -1,0 +1,100 @@
+import Engine
+import Shell
+import SimBase
+import SimKernel
+
+/// Lists what a node does with packets, as `iptables -L` and `-S` do. Source: iptables 1.8.9.
+///
+/// **Differs from Docker:** a firewall's rules are all in `INPUT`, and ports are always numbers.
+struct Iptables {
+  /// The closed ports, and then the enabled firewalls. A packet must pass each of them.
+  let firewalls: [Firewall]
+
+  private static let chains: [String] = ["INPUT", "FORWARD", "OUTPUT"]
+  private static let notice: String =
+    "swarmlab: a firewall's own chains are merged into INPUT. Docker's rules, by which published ports bypass it, "
+    + "are not listed\n"
+
+  func run(_ command: NodeAdminCommand) throws(NodeAdminCommandError) -> NodeAdminCommandResult {
+    let syntax = ToolSyntax(
+      "L|list S|list-rules n|numeric line-numbers t|table=", ignored: "v|verbose w|wait", maxOperands: 1)
+    guard let options = try? syntax.parse(command.arguments), options.hasOption("L") || options.hasOption("S"),
+      options["t"] ?? "filter" == "filter", options.operands.allSatisfy(Self.chains.contains)
+    else {
+      throw command.unsupportedError(
+        "this form",
+        use:
+          "`iptables -L` lists the rules. To change them, use `ufw`, `firewall-cmd` or `swarmlab chaos block-port NODE PORT`"
+      )
+    }
+    guard firewalls.count(where: { $0.fallback != .allow || $0.rules.contains { $0.action == .allow } }) <= 1 else {
+      throw command.unsupportedError("a list of two firewalls", use: "use `ufw status` and `firewall-cmd --list-all`")
+    }
+    let chains = options.operands.isEmpty ? Self.chains : options.operands
+    let lines =
+      options.hasOption("S")
+      ? chains.map { "-P \($0) \(policy(of: $0))" }
+        + chains.flatMap { chain in rules(of: chain).map { $0.command(in: chain) } }
+      : Array(chains.map { table(of: $0, options: options) }.joined(separator: [""]))
+    return NodeAdminCommandResult(output: lines.map { $0 + "\n" }.joined(), error: Self.notice)
+  }
+
+  private func policy(of chain: String) -> String {
+    chain == "INPUT" && firewalls.last?.fallback == .drop ? "DROP" : "ACCEPT"
+  }
+
+  private func rules(of chain: String) -> [Firewall.Rule] {
+    guard chain != "FORWARD", let fallback = chain == "INPUT" ? firewalls.last?.fallback : .allow else { return [] }
+    // A port that a fault blocks is closed in both directions.
+    let own = chain == "INPUT" ? firewalls.flatMap(\.rules) : firewalls[0].rules.filter { $0.action == .drop }
+    var rules = own.flatMap { rule in
+      rule.isForDatagrams != nil || rule.ports == 1...UInt16.max
+        ? [rule]
+        : [false, true].map { Firewall.Rule(rule.action, ports: rule.ports, isForDatagrams: $0, source: rule.source) }
+    }
+    if fallback == .refuse || fallback == .prohibit {
+      rules.append(Firewall.Rule(fallback, ports: 1...UInt16.max, isForDatagrams: nil, source: nil))
+    }
+    return rules
+  }
+
+  private func table(of chain: String, options: ParsedToolArguments) -> [String] {
+    let anywhere = options.hasOption("n") ? "0.0.0.0/0" : "anywhere"
+    let rows =
+      ["target     prot opt source               destination"] + rules(of: chain).map { $0.row(anywhere: anywhere) }
+    let numbered = rows.enumerated().map { ($0 == 0 ? "num" : String($0)).padded(to: 5) + $1 }
+    return ["Chain \(chain) (policy \(policy(of: chain)))"] + (options.hasOption("line-numbers") ? numbered : rows)
+  }
+}
+
+extension Firewall.Rule {
+  private var transport: String? { isForDatagrams.map { $0 ? "udp" : "tcp" } }
+  private var portText: String { ports.count == 1 ? "\(ports.lowerBound)" : "\(ports.lowerBound):\(ports.upperBound)" }
+
+  private var target: (name: String, rejection: String?) {
+    switch action {
+    case .allow: ("ACCEPT", nil)
+    case .drop: ("DROP", nil)
+    case .refuse: ("REJECT", "reject-with icmp-port-unreachable")
+    case .prohibit: ("REJECT", "reject-with icmp-admin-prohibited")
+    }
+  }
+
+  fileprivate func command(in chain: String) -> String {
+    let parts: [String?] = [
+      "-A \(chain)", source.map { "-s \($0)" }, transport.map { "-p \($0) -m \($0) --dport \(portText)" },
+      "-j \(target.name)", target.rejection.map { "--" + $0 },
+    ]
+    return parts.compactMap(\.self).joined(separator: " ")
+  }
+
+  fileprivate func row(anywhere: String) -> String {
+    let cells: [String?] = [
+      target.name.padded(to: 10), (transport ?? "all").padded(to: 4), "-- ",
+      (source?.description ?? anywhere).padded(to: 20),
+      anywhere.padded(to: 20), transport.map { "\($0) \(ports.count == 1 ? "dpt" : "dpts"):\(portText)" },
+      target.rejection,
+    ]
+    return cells.compactMap(\.self).joined(separator: " ")
+  }
+}
