@@ -136,7 +136,7 @@ let package = Package(
 
     module(
       "Backends", "ClusterControl",
-      ["Causes", "DockerCLI", "EngineTransport", "World", library("ArgumentParser", "swift-argument-parser")]),
+      ["Causes", "DockerCLI", "EngineTransport", "Harm", library("ArgumentParser", "swift-argument-parser")]),
     module("Backends", "LabFiles", ["Compose", "ClusterControl", "DockerMachineCLI"]),
     module("Backends", "InProcessBackend", ["Chaos", "Explain", "GuestCLI", "LabFiles", "Personas"]),
     module("Backends", "LiveBackend", ["InProcessBackend", "LabClient"]),

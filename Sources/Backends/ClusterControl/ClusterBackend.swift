@@ -54,6 +54,17 @@ extension ClusterBackend {
     return NetTool.names.contains(name) && !asksEngine
   }
 
+  /// Sends a GET request to a machine's engine. Returns `null` if no JSON response arrives within two seconds.
+  package func fetchJSON(path: String, at location: CommandLocation) -> JSON {
+    guard let exchange = try? startEngineRequest(EngineRequest("GET", path), at: location) else { return .null }
+    defer { exchange.close() }
+    var body: [UInt8] = []
+    while scheduler.wait(atMost: .seconds(2), for: { exchange.hasBytes || exchange.end != nil }), exchange.hasBytes {
+      body += exchange.takeBytes()
+    }
+    return (try? JSON.parse(body)) ?? .null
+  }
+
   package func files(of node: String) -> FileTree? { nil }
   package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) {}
   package func withFastForwardedClock<Result>(after delay: Duration, _ body: () -> Result) -> Result { body() }

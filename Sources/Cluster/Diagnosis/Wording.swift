@@ -50,5 +50,4 @@ extension Timestamp {
 extension JSON {
   var elements: [JSON] { array ?? [] }
   var timestamp: Timestamp? { string.flatMap { Timestamp(rfc3339: $0) } }
-  var labels: Labels { Labels((fields ?? []).map { ($0.key, $0.value.string ?? "") }) }
 }

@@ -16,8 +16,8 @@ package struct ToleranceLoss {
   package var losses: [Loss] {
     let services = after.services.values.map(\.value).filter { !$0.spec.value.mode.isJob }
     let ofServices = services.flatMap { service -> [Loss] in
-      guard let earlier = before.services[service.id]?.value.spec.value else { return [] }
-      let limit = Self.newLimitOfRecovery(from: earlier, to: service.spec.value)
+      guard let earlier = before.service(named: service.name)?.value else { return [] }
+      let limit = Self.newLimitOfRecovery(from: earlier.spec.value, to: service.spec.value)
       return [
         limit.map { Loss(.lessRecovery, of: service.name, detail: "\(service.name) \($0)") },
         line(of: service, after: earlier).map { Loss(.lessTolerance, of: service.name, detail: $0) },
@@ -53,16 +53,16 @@ package struct ToleranceLoss {
     return countsAllRestarts ? "now stays down after repeated failures, however far apart they are" : nil
   }
 
-  private func line(of service: Service, after earlier: ServiceSpec) -> String? {
+  private func line(of service: Service, after earlier: Service) -> String? {
     let spec = service.spec.value
     let nodes = runningNodes(of: service.id, in: after)
     guard nodes.count == 1, let node = nodes.first.flatMap({ after.nodes[$0]?.value.hostname }) else { return nil }
     if !spec.mode.isGlobal, eligibleNodeCount(for: spec, in: after) == 1,
-      eligibleNodeCount(for: earlier, in: before) > 1
+      eligibleNodeCount(for: earlier.spec.value, in: before) > 1
     {
       return "\(service.name) can run only on \(node), and is down for as long as that node is"
     }
-    let earlierCount = runningNodes(of: service.id, in: before).count
+    let earlierCount = runningNodes(of: earlier.id, in: before).count
     return earlierCount > 1 ? "\(service.name) runs on one node instead of \(earlierCount), and stops with it" : nil
   }
 

@@ -13,7 +13,8 @@ package struct InLabSwarmlabCommand: ParsableCommand {
       "Act on this lab. `experiment` and `chaos storm` work here too. Run the other commands in your own terminal.",
     discussion: ChaosCommand.faultTable,
     subcommands: [
-      ChaosCommand.self, ClockCommand.self, ExplainCommand.self, LoadTestCommand.self, VirtualTimeWaitCommand.self,
+      ChaosCommand.self, ClockCommand.self, ExplainCommand.self, HarmCommand.self, LoadTestCommand.self,
+      VirtualTimeWaitCommand.self,
     ])
 
   package init() {}
@@ -39,6 +40,7 @@ package struct InLabSwarmlabCommand: ParsableCommand {
         return try backend.perform(.storm(Array(arguments.dropFirst(2))), for: program).exitStatus ?? 2
       }
       var parsed = try parseCommandLine(arguments)
+      if let harm = parsed as? HarmCommand { return try harm.run(on: backend, for: program) }
       guard let verb = parsed as? any ClusterControlSubcommand else {
         try parsed.run()
         return 0

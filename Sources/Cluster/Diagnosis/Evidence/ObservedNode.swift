@@ -1,3 +1,4 @@
+import EngineAPI
 import EngineTypes
 import SimBase
 import SwarmModel
@@ -12,7 +13,7 @@ package struct ObservedNode {
   /// Whether a node with the same host name has joined since.
   private(set) var hasNewerNamesake: Bool = false
   /// The attributes that constraints and the scheduler's filters look at.
-  private(set) var model: Node = Node()
+  let model: Node
   let createdAt: Timestamp?
   let updatedAt: Timestamp?
   /// The address that a manager advertises to the others; nil for a worker.
@@ -58,36 +59,7 @@ package struct ObservedNode {
     updatedAt = json["UpdatedAt"].timestamp
     managerAddress = json["ManagerStatus"]["Addr"].string?.withoutPort
     isUnreachableManager = json["ManagerStatus"]["Reachability"] == "unreachable"
-
-    model.id = NodeID(id) ?? model.id
-    model.role = json["Spec"]["Role"] == "manager" ? .manager : .worker
-    model.spec.annotations.labels = json["Spec"]["Labels"].labels
-    model.spec.availability = [.pause, .drain].first { $0.apiName == json["Spec"]["Availability"].string } ?? .active
-    model.status.state =
-      [.ready, .down, .disconnected].first { $0.apiName == json["Status"]["State"].string } ?? .unknown
-    model.status.message = json["Status"]["Message"].string ?? ""
-    model.status.addr = json["Status"]["Addr"].string ?? ""
-    model.description = Self.decodeDescription(description, hostname: name)
-  }
-
-  private static func decodeDescription(_ json: JSON, hostname: String) -> NodeDescription {
-    var description = NodeDescription()
-    description.hostname = hostname
-    description.architecture = json["Platform"]["Architecture"].string ?? ""
-    description.os = json["Platform"]["OS"].string ?? ""
-    description.engineVersion = json["Engine"]["EngineVersion"].string ?? ""
-    description.engineLabels = json["Engine"]["Labels"].labels
-    description.plugins = json["Engine"]["Plugins"].elements.map {
-      EnginePlugin(type: $0["Type"].string ?? "", name: $0["Name"].string ?? "")
-    }
-    description.resources.nanoCPUs = json["Resources"]["NanoCPUs"].int ?? 0
-    description.resources.memoryBytes = json["Resources"]["MemoryBytes"].int ?? 0
-    description.resources.generic = json["Resources"]["GenericResources"].elements.map { resource in
-      let discrete = resource["DiscreteResourceSpec"]
-      if let kind = discrete["Kind"].string { return .discrete(kind: kind, value: discrete["Value"].int ?? 0) }
-      return .named(kind: resource["NamedResourceSpec"]["Kind"].string ?? "", value: "")
-    }
-    return description
+    model = Node(examining: json)
   }
 }
 

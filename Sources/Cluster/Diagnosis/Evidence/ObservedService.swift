@@ -24,6 +24,8 @@ package struct ObservedService {
   let hasPreviousSpec: Bool
   /// Whether a rollback would change its tasks.
   let hasPreviousTemplate: Bool
+  /// The source of each mount before the last update, by its target.
+  let previousMountSources: SortedMap<String, String>
   /// The published ports, with the numbers that the swarm chose.
   let ports: [PortConfig]
   let virtualIPs: [String]
@@ -69,6 +71,8 @@ package struct ObservedService {
     update = Self.decodeUpdate(json["UpdateStatus"])
     updatedAt = json["UpdatedAt"].timestamp ?? .distantPast
     hasPreviousSpec = !json["PreviousSpec"].isNull || isCaptured && update != nil
+    let previousMounts = json["PreviousSpec"]["TaskTemplate"]["ContainerSpec"]["Mounts"].elements
+    previousMountSources = SortedMap(previousMounts.map { ($0["Target"].string ?? "", $0["Source"].string ?? "") })
     hasPreviousTemplate = hasPreviousSpec && json["PreviousSpec"]["TaskTemplate"] != template
     ports = json["Endpoint"]["Ports"].elements.map(Self.decodePort)
     virtualIPs = json["Endpoint"]["VirtualIPs"].elements.compactMap { $0["Addr"].string?.prefix(before: "/") }

@@ -10,9 +10,8 @@ extension Diagnosis {
     guard !service.isJob, !service.runningTasks.isEmpty else { return }
     let volumes = service.container.mounts.filter { $0.kind == .volume && !$0.source.isEmpty }
     for mount in volumes where mount.volumeOptions?.driver?.isLocalDisk ?? true {
-      if let finding = unsharedVolumeFinding(mount, of: service) ?? movedVolumeFinding(mount, of: service) {
-        add(finding)
-      }
+      let rules = [unsharedVolumeFinding, movedVolumeFinding, splitVolumeFinding, renamedVolumeFinding]
+      if let finding = rules.lazy.compactMap({ $0(mount, service) }).first { add(finding) }
     }
     if let finding = unmountedDataFinding(of: service) { add(finding) }
   }
@@ -60,6 +59,34 @@ extension Diagnosis {
       remedies: [.advice(advice)])
     finding.isOver = true
     return finding
+  }
+
+  /// Finds a single writer that runs on several nodes, each of which has its own volume.
+  private func splitVolumeFinding(_ mount: Mount, of service: ObservedService) -> Finding? {
+    guard service.desiredCount > 1, service.runningNodes.count > 1,
+      DataUse(catalogued: service.spec)?.isSingleWriter == true,
+      service.dataFolders.contains(where: { $0.isInside(mount.target) }),
+      !service.volumes.contains(where: { $0.name == mount.source && $0.isRemote })
+    else { return nil }
+    return Finding(
+      .unsharedVolume, of: .service(service.name), .note,
+      "\(service.name) runs on \(service.runningNodes.listed), and its volume \(mount.source) is local to each. Unless its "
+        + "tasks copy their data to each other, callers get different answers.",
+      quotes: [.docker("service", "ps", "--format", "{{.Node}} {{.CurrentState}}", service.name)])
+  }
+
+  /// Finds a store to which its last update has given another volume.
+  private func renamedVolumeFinding(_ mount: Mount, of service: ObservedService) -> Finding? {
+    guard let earlier = service.previousMountSources[mount.target], !earlier.isEmpty, earlier != mount.source,
+      service.dataFolders.contains(where: { $0.isInside(mount.target) })
+    else { return nil }
+    return Finding(
+      .emptyVolume, of: .service(service.name), .note,
+      "The last update has moved \(service.name) from \(earlier) to the volume \(mount.source). Unless its data was copied, that has stayed behind.",
+      quotes: [
+        .docker(
+          "service", "inspect", "--format", "{{json .PreviousSpec.TaskTemplate.ContainerSpec.Mounts}}", service.name)
+      ])
   }
 
   /// Finds a store that has a volume, but not where its data is. The image's own `VOLUME` then gives each task a new one.
