@@ -31,15 +31,14 @@ class Incident(desk_test.Desk):
         self.click("한국어")
         self.shows(".lesson-title", "장애, 난이도 1")
         self.click("English")
-        self.click("Next: Repair it")
-        self.click("Hint 1 of 3")
+        self.click("Hint 1")
         expect(page.locator(".lesson-hint")).to_be_visible()
-        self.assertNotIn(b"would have shown it", b"".join(frames))
+        self.assertNotIn(b"To prevent it", b"".join(frames))
 
         self.click("Give up")
         self.shows(".lesson-debrief", "Given up after")
         self.shows(".lesson-debrief", "manager1# monitor")
-        self.shows(".lesson-text", "These commands would have shown it")
+        self.shows(".lesson-text", "To prevent it")
         expect(page.locator(".lesson-debrief")).to_be_in_viewport()
         expect(page.locator("#stages")).to_be_visible()
         expect(page.locator("#stages").get_by_text("ufw", exact=True).first).to_be_attached()
@@ -52,6 +51,27 @@ class Incident(desk_test.Desk):
         self.assertTrue(all(row["causes"] and row["started_at"] for row in rows))
         seeds = {self.stored_seed(number) for number in [1, 2]}
         self.assertEqual(len(seeds), 2)
+
+    def test_hints_follow_the_repair_and_a_solved_incident_is_followed_by_another(self):
+        self.room = Classroom(os.environ["SWARMLAB"], "--lab", "incident-1")
+        self.addCleanup(self.room.remove)
+        student = self.room.join("Ada")
+        page = self.visit(student.url, 1366, 657)
+        self.click("Hint 1")
+        first = self.stored_seed(1)
+        for_teacher = page.request.get(self.room.teacher_url + "commands/1").json()
+        self.assertIn("To prevent it", str(for_teacher["story"]))
+        for line in for_teacher["repair"]:
+            prompt, _, command = line.partition(" ")
+            student.run(command, prompt[:-1])
+        student.close()
+        expect(page.locator(".lesson-debrief")).to_contain_text("Solved after", timeout=120_000)
+        self.click("Hint 2 of 3")
+        expect(page.get_by_text("The other hints are about what you have repaired")).to_be_visible()
+        self.assertEqual(page.request.get(student.url + "about").json()["solved"], ["incident-1"])
+        self.click("Next incident")
+        expect(page.get_by_role("button", name="Give up")).to_be_attached(timeout=120_000)
+        self.assertNotEqual(self.stored_seed(1), first)
 
     def stored_seed(self, number):
         with open(f"{self.room.folder}/labs/student{number}/book") as file:

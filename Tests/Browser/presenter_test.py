@@ -144,14 +144,13 @@ class PresenterTest(PresenterStage):
 
     def test_a_write_in_a_minority_stays_uncommitted(self):
         self.up_paused()
-        self.lab.verb("chaos", "cut", "manager1")
-        self.lab.verb("clock", "resume")
-        write = "timeout 1 docker network create -d overlay late; true"
-        self.lab.verb("exec", "--name", "own", "manager1", "sh", "-c", write)
-        self.advance("1m")
         page = self.present(reduced_motion="reduce")
-        expect(page.locator("[data-key=manager1] .raft-entry:not(.is-committed)").first).to_be_visible()
-        expect(page.locator("[data-key=manager2] .raft-entry.is-committed")).to_have_count(4)
+        self.run_step("Stall a write")
+        self.shows("[data-manager=manager1] .raft-write.is-pending", "network late")
+        stalled = page.locator("[data-manager=manager1] .raft-cell")
+        other = page.locator("[data-manager=manager2] .raft-cell.is-committed")
+        expect(stalled.last).to_have_class("raft-cell")
+        self.assertEqual(stalled.first.bounding_box()["x"], other.first.bounding_box()["x"])
 
     def test_a_larger_lab_gets_a_message(self):
         self.up_paused(workers=14)

@@ -128,6 +128,27 @@ class Terminal(desk_test.Desk):
         self.page.keyboard.type(":wq\n")
         self.prints(r"one\+three!")
 
+    def test_habits_of_vi_work_or_leave_the_text_alone(self):
+        self.sit_down()
+        self.type("printf 'name: a\\nport: 80\\n' >list; vi list")
+        text = self.page.get_by_label("File contents")
+        expect(text).to_be_focused()
+        for keys in ["/port\ncwhost", "Rodd", "c%odd", "ggyypf:lD", ":3\n$r1"]:
+            self.page.keyboard.type(keys)
+            self.press("Escape")
+        expect(text).to_have_value("name: a\nname:\nhost: 81\n")
+
+    def test_nano_saves_and_quits_by_its_own_keys(self):
+        self.sit_down()
+        self.type("seq 3 >list; nano list; paste -s -d + list")
+        expect(self.page.get_by_label("File contents")).to_be_focused()
+        for key in ["Control+k", "Control+o", "Enter"]:
+            self.press(key)
+        self.shows(".editor-status", "Saved.")
+        for key in ["ArrowDown", "Control+u", "Control+x", "y"]:
+            self.press(key)
+        self.prints(r"2\+1\+3")
+
     def test_typing_after_a_selection_goes_to_the_command_line(self):
         self.sit_down()
         self.type("echo word")

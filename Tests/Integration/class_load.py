@@ -1,7 +1,7 @@
-"""Measures a class on loopback: class_load.py BINARY [STUDENTS [SECONDS]]. Needs Linux.
+"""Measures a class on loopback: class_load.py BINARY [STUDENTS [SECONDS [LESSON]]]. Needs Linux.
 
-Each student has what an open page has: the feed, the history, the terminals and the polls. Each has answered a
-prediction, works on an exercise that is checked automatically, and types a command every ten seconds. The teacher's
+Each student has what an open page has: the feed, the history, the terminals and the polls. Each works on
+an incident, or another lesson, that is checked automatically, and types a command every ten seconds. The teacher's
 page is open on one student's commands. A response lasts from Enter to the end of the command's output.
 """
 
@@ -54,8 +54,7 @@ def open_page(room, name):
     assert ask(student.url + "history")[0] == 200
     student.connect()
     parts = student.hear("book")["parts"]
-    student.send("answer", question=next(part["question"] for part in parts if "question" in part), choices=[0])
-    student.run("docker service create -d --name web --replicas 2 -p 8080:80 nginx:alpine", "manager1")
+    student.run("docker service create -d --name web --replicas 2 -p 8090:80 nginx:alpine", "manager1")
     # After a failed check, the lab goes on checking that exercise by itself.
     assert student.click(next(part["line"] for part in parts if "exercise" in part))
     in_background(poll, student.url, ["links", "unmodelled"], 2)
@@ -92,8 +91,8 @@ def memory(room, field):
     return total >> 10
 
 
-def main(binary, count="100", seconds="60"):
-    room = Classroom(binary, "--students", count)
+def main(binary, count="100", seconds="60", lesson="incident-2"):
+    room = Classroom(binary, "--students", count, "--lab", lesson)
 
     def row(name, times):
         median, p95 = statistics.median(times), statistics.quantiles(times, n=20)[-1]

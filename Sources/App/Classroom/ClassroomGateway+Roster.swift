@@ -1,3 +1,4 @@
+import ClusterControl
 import Dashboard
 import EngineTypes
 import HTTP
@@ -57,7 +58,11 @@ extension ClassroomGateway {
 
   func sendLastCommands(of lab: StudentLab, to client: HTTPConnection) {
     send(.secureResponseHead(contentType: "application/json"), to: client) { [folder = lab.folder] in
-      let response: JSON = ["commands": .array(StudentCommandLog(of: folder).commands.map(\.json))]
+      let challenge = ChallengeRecord(lessonPath: folder.lessonPath) == nil ? nil : Lesson(of: folder)
+      let response: JSON = [
+        "commands": .array(StudentCommandLog(of: folder).commands.map(\.json)),
+        "story": challenge.map { $0.tree(of: $0.story) } ?? .null, "repair": .stringArray(challenge?.repair ?? []),
+      ]
       return response.text + "\n"
     }
   }

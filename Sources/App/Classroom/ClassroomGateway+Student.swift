@@ -1,3 +1,4 @@
+import ClusterControl
 import Dashboard
 import EngineTypes
 import HTTP
@@ -25,6 +26,7 @@ extension ClassroomGateway {
         "lessons": .array(classroom.lessons.map(\.json)), "student": .string(lab.student.name),
         "sites": .string("../../site/\(lab.student.siteKey)/"),
         "replaced": ReplacedLabs(of: lab.folder).json,
+        "solved": .stringArray(StudentResults(of: lab.folder).solvedLessons),
         "problem": StudentResults(of: lab.folder).problemMessagesJSON(including: lab.startFailure),
       ])
     case ("GET", "class"): client.respond(json: classState(for: lab))

@@ -24,11 +24,13 @@ package struct ClassroomLesson: Sendable {
     self.plan.real = nil
   }
 
-  /// Returns the lesson for one student's lab. For an incident, that is the student's own, the same at each call.
+  /// Returns the lesson for one student's lab. For an incident, that is the student's own, the same until it is solved.
   /// This call blocks.
   func lesson(forLabIn folder: LabFolder) throws(LabError) -> Lesson {
     guard let level = BuiltInLabs.incidentLevel(of: lesson.path) else { return lesson }
-    let seed = FNV.hash(folder.absolutePath) % Incident.randomSeeds.upperBound
+    let solved = StudentResults(of: folder).solvedIncidentSeeds
+    var seed = FNV.hash("\(folder.absolutePath) \(level)") % Incident.randomSeeds.upperBound
+    while solved.contains(seed) { seed += 1 }
     let file = folder.absolutePath + "." + lesson.id
     try Files.removeFile(file)
     let failure = try HelperCommand.runReturningFailure(["lab", "incident", "--seed=\(seed)", "--level=\(level)", file])

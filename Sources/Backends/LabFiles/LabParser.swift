@@ -142,7 +142,7 @@ struct LabParser {
     do throws(LabFileError) {
       switch fence.kind {
       case "setup": return try readSetup(in: range, fence: fence, line: line)
-      case "hint": try readHint(in: range, fence: fence, line: line)
+      case "hint": return try readHint(in: range, fence: fence, line: line)
       default: try readQuestion(in: range, fence: fence, line: line)
       }
     } catch {
@@ -153,9 +153,13 @@ struct LabParser {
   }
 
   private mutating func readHint(in range: Range<Int>, fence: CodeFence, line: Int) throws(LabFileError) {
-    let text = lines[range].joinedWithoutOuterBlankLines
+    let mark = range.last { lines[$0].trimmed() == "until:" }
+    let condition = mark.flatMap { parseCommands(in: $0 + 1..<range.upperBound).first }
+    let end = condition == nil ? nil : mark
+    let text = lines[range.lowerBound..<(end ?? range.upperBound)].joinedWithoutOuterBlankLines
     if text.isEmpty { throw LabFileError(line: line, "this hint has no text") }
-    document.hints.append(ExerciseHint(line: line, exercise: fence.argument, text: text))
+    document.hints.append(ExerciseHint(line: line, exercise: fence.argument, text: text, endCondition: condition))
+    document.questionAndHintLines += (range.lowerBound..<(end ?? range.upperBound)).map { $0 + 1 }
   }
 
   private mutating func readQuestion(in range: Range<Int>, fence: CodeFence, line: Int) throws(LabFileError) {

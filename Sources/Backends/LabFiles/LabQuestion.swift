@@ -37,6 +37,8 @@ public struct ExerciseHint: Sendable, Equatable {
   public var exercise: String
   /// The hint in Markdown.
   public var text: String
+  /// The command after `until:`. The dashboard leaves the hint out if that succeeds on a copy of the lab.
+  public var endCondition: LabCommand?
 }
 
 extension LabQuestion {

@@ -110,6 +110,9 @@ static const EmbeddedFile dashboard[] = {
 {"lesson-questions.js", (Text){
 #embed "../../Server/Dashboard/Files/lesson-questions.js"
 , 0}},
+{"lesson-solved.js", (Text){
+#embed "../../Server/Dashboard/Files/lesson-solved.js"
+, 0}},
 {"lesson-text.js", (Text){
 #embed "../../Server/Dashboard/Files/lesson-text.js"
 , 0}},
@@ -127,6 +130,9 @@ static const EmbeddedFile dashboard[] = {
 , 0}},
 {"menu.js", (Text){
 #embed "../../Server/Dashboard/Files/menu.js"
+, 0}},
+{"nano-keys.js", (Text){
+#embed "../../Server/Dashboard/Files/nano-keys.js"
 , 0}},
 {"page.css", (Text){
 #embed "../../Server/Dashboard/Files/page.css"
@@ -154,6 +160,9 @@ static const EmbeddedFile dashboard[] = {
 , 0}},
 {"presenter-layout.js", (Text){
 #embed "../../Server/Dashboard/Files/presenter-layout.js"
+, 0}},
+{"presenter-log.js", (Text){
+#embed "../../Server/Dashboard/Files/presenter-log.js"
 , 0}},
 {"presenter-nodes.js", (Text){
 #embed "../../Server/Dashboard/Files/presenter-nodes.js"
@@ -262,6 +271,9 @@ static const EmbeddedFile dashboard[] = {
 , 0}},
 {"vi-keys.js", (Text){
 #embed "../../Server/Dashboard/Files/vi-keys.js"
+, 0}},
+{"vi-motions.js", (Text){
+#embed "../../Server/Dashboard/Files/vi-motions.js"
 , 0}},
 {"why.js", (Text){
 #embed "../../Server/Dashboard/Files/why.js"

@@ -8,6 +8,12 @@ static const EmbeddedFile incidents[] = {
 {"recipes.yml", (Text){
 #embed "../../Teaching/Incidents/Data/recipes.yml"
 , 0}},
+{"shop.yml", (Text){
+#embed "../../Teaching/Incidents/Data/shop.yml"
+, 0}},
+{"variants.yml", (Text){
+#embed "../../Teaching/Incidents/Data/variants.yml"
+, 0}},
 {0}};
 
 const EmbeddedFile *embedded_incidents(void) { return incidents; }

@@ -42,5 +42,10 @@ package enum BuiltInLabs {
     !Files.exists(path) || Files.isFolder(path) ? resolveFileName(of: path) : nil
   }
 
+  /// Returns the SVG picture that a built-in lesson shows under this name.
+  package static func diagram(named name: String) -> [UInt8]? {
+    name.hasSuffix(".svg") && names.contains(name) ? contents(ofFile: name) : nil
+  }
+
   package static func contents(ofFile name: String) -> [UInt8] { Array(EmbeddedFiles.labs[name, default: ""].utf8) }
 }

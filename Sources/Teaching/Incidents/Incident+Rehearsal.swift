@@ -1,18 +1,24 @@
+import ClusterControl
 import InProcessBackend
 import LabFiles
 import OSSupport
 import SimBase
 import Simulation
+import World
 
 extension Incident {
-  /// Runs the incident in a simulation, and notes its symptom. Returns what makes it unfair; nil if it shows a symptom,
-  /// needs each of its repairs, and passes after all of them. Throws if the application fails before any cause.
-  mutating func rehearse() throws(LabError) -> String? {
+  private static let mostOutputLines: Int = 6
+  private static let longestOutputLine: Int = 240
+
+  /// Runs the incident in a simulation, and notes its symptom and its deciding outputs. Returns what makes it unfair; nil
+  /// if it shows a symptom, needs each of its repairs, and passes after all of them. Throws if the application fails
+  /// before any cause.
+  mutating func rehearse(triesRestart: Bool) throws(LabError) -> String? {
     let document: LabDocument
     do { document = try LabDocument(labFile(inKorean: false)) } catch {
       return "its lab file is invalid: \(error.message)"
     }
-    guard let check = document.checks.first, let solution = document.solution(of: check) else {
+    guard let check = document.checks.first, document.solution(of: check) != nil else {
       return "its commands end a code block"
     }
     let backend: InProcessBackend
@@ -25,21 +31,73 @@ extension Incident {
       if steps.dropLast().contains(where: { $0.script == "monitor" }) { return failure }
       throw .refused("the application does not run in a lab. \(failure)".printable)
     }
-    guard let seen = Symptom.allCases.first(where: { kind in last.actual.contains { $0.hasPrefix("ALERT \(kind)") } })
-    else { return "`monitor` shows no alert" }
-    symptom = seen
+    func copyOfLab() -> LabRunner {
+      LabRunner(document, file: "incident", on: InProcessBackend(continuing: backend.simulation))
+    }
 
-    func result(after commands: [LabCommand]) -> ExerciseCheckResult {
-      let runner = LabRunner(document, file: "incident", on: InProcessBackend(continuing: backend.simulation))
-      defer { runner.close() }
-      for command in commands { _ = runner.runCommand(command) }
-      return runner.evaluateCheck(check)
+    let lab = copyOfLab()
+    let answers = lab.runTranscript(
+      "[root@<manager> ~]# \(IncidentSymptom.probe)".filled(with: application.placeholders))
+    guard let seen = IncidentSymptom(answers: answers, alerts: last.actual) else { return "`monitor` shows no alert" }
+    symptom = seen
+    // A cause may hide behind those that were planted after it.
+    for (index, cause) in causes.enumerated().reversed() {
+      causes[index].decidingOutput = Self.excerpt(of: lab.runTranscript(cause.fill(cause.recipe.lookCommands)))
+      lab.runTranscript(repairs(of: [cause]))
     }
-    if let unmet = result(after: solution.commands).failures.first { return "after the repair: \(unmet.message)" }
-    let partialRepairs = document.wrongSolutions(of: check).prefix(causes.count > 1 ? causes.count : 0)
-    for (cause, others) in zip(causes, partialRepairs) where result(after: others.commands).isPassed {
-      return "the check passes without the repair of \(cause.recipe.name)"
+    if let unmet = lab.evaluateCheck(check).failures.first { return "after the repair: \(unmet.message)" }
+    for left in separateCauses {
+      let partial = copyOfLab()
+      partial.runTranscript(repairs(of: causes.indices.filter { $0 != left }.map { causes[$0] }))
+      if partial.evaluateCheck(check).isPassed {
+        return "the check passes without the repair of \(causes[left].recipe.name)"
+      }
     }
+    guard triesRestart else { return nil }
+    backend.simulation.restartLab()
+    noteEffectOfRestart(in: copyOfLab(), on: check)
     return nil
+  }
+
+  private mutating func noteEffectOfRestart(in lab: LabRunner, on check: ExerciseCheck) {
+    lab.runTranscript("$ swarmlab clock advance 2m")
+    if lab.evaluateCheck(check).isPassed {
+      return warnings.append("restarting the lab solves \(recipeNames). Let `break` change something that lasts.")
+    }
+    lab.runTranscript(repairs(of: causes))
+    guard let unmet = lab.evaluateCheck(check).failures.first else { return }
+    warnings.append("after a restart of the lab, the repair of \(recipeNames) is not enough: \(unmet.message)")
+  }
+
+  private static func excerpt(of output: [String]) -> String {
+    var lines: [String] = []
+    for line in output where !line.trimmed().isEmpty && !line.hasPrefix("`") {
+      let short =
+        line.count > longestOutputLine
+        ? "\(line.prefix(longestOutputLine / 3))…\(line.suffix(longestOutputLine / 2))" : line
+      if !lines.contains(short) { lines.append(short) }
+    }
+    let omission = lines.count > mostOutputLines ? ["…"] : []
+    return lines.isEmpty ? "-" : (lines.prefix(mostOutputLines) + omission).joined(separator: "\n").printable
+  }
+}
+
+extension LabRunner {
+  /// Runs commands that are written with prompts, and returns the last one's output.
+  @discardableResult
+  fileprivate func runTranscript(_ text: String) -> [String] {
+    let names = backend.nodeNames.joined(separator: ", ")
+    let commands =
+      (try? LabDocument("---\ntitle: Part\nnodes: [\(names)]\n---\n```console\n\(text)\n```\n"))?.commands ?? []
+    return commands.map { runCommand($0) }.last?.actual ?? []
+  }
+}
+
+extension Simulation {
+  fileprivate mutating func restartLab() {
+    var copy = world
+    var disks = PersistedWorld.captureAndEncode(of: &copy).0
+    self = Simulation(copy, checker: nil)
+    restartReturningSavedByteCount(from: &disks, gracefully: true)
   }
 }

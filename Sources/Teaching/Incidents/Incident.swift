@@ -5,17 +5,17 @@ import SimBase
 
 /// An application with one to three planted causes. It becomes an ordinary lab file.
 package struct Incident: Sendable {
-  /// The alerts of the lab's `monitor`, the one that a ticket would mention first.
-  enum Symptom: String, CaseIterable {
-    case site, swarm, replicas, nodes
-  }
-
   let seed: UInt64
   let level: Int
   let application: IncidentApplication
-  /// The causes in the order in which they are planted. Services come first, while all nodes still work.
-  let causes: [PlantedCause]
-  var symptom: Symptom = .site
+  /// The causes in the order in which they are planted: in the stack file, in services, and last in nodes.
+  var causes: [PlantedCause]
+  var symptom: IncidentSymptom = .error
+  /// Whether the check deploys the stack file, and compares with the state before the break. A teacher's repair may lead
+  /// to another state.
+  private(set) var requiresEarlierState: Bool = true
+  /// What the author of a recipe should know.
+  package internal(set) var warnings: [String] = []
   /// The earlier draws of this seed, each with the reason why it was discarded.
   package private(set) var discardedDraws: [String] = []
 
@@ -23,26 +23,48 @@ package struct Incident: Sendable {
   package static let randomSeeds: ClosedRange<UInt64> = 1...999_999
   private static let mostDraws: Int = 8
 
-  package static let builtInRecipes: [IncidentRecipe] = {
-    do {
-      return try IncidentRecipe.readAll(EmbeddedFiles.incidents["recipes.yml", default: ""], file: "recipes.yml")
-    } catch {
+  package static let builtInRecipes: [IncidentRecipe] = embeddedRecipes(in: "recipes.yml")
+  /// The recipes that are drawn only if they are asked for.
+  package static let variantRecipes: [IncidentRecipe] = embeddedRecipes(in: "variants.yml")
+
+  private static func embeddedRecipes(in file: String) -> [IncidentRecipe] {
+    do { return try IncidentRecipe.readAll(EmbeddedFiles.incidents[file, default: ""], file: file) } catch {
       preconditionFailure("\(error)")
     }
-  }()
+  }
+
+  var recipeNames: String { causes.map(\.recipe.name).joined(separator: " + ") }
+
+  /// The indices of the causes that the others' repairs must leave. A deployment also undoes a change that was made by hand.
+  var separateCauses: [Int] {
+    let deploys = causes.contains(where: \.recipe.deploys)
+    return causes.indices.filter {
+      causes.count > 1 && (!deploys || causes[$0].recipe.deploys || causes[$0].service == nil)
+    }
+  }
 
   /// Draws causes until a simulation shows that they make a fair incident. The arguments determine the result.
+  ///
+  /// With `testsRecipes`, it also tries a restart of the lab, and warns of a recipe that fails only that or the deployment.
   package static func generate(
-    seed: UInt64, level: Int, recipes: [IncidentRecipe] = builtInRecipes, application: IncidentApplication? = nil
+    seed: UInt64, level: Int, recipes: [IncidentRecipe] = builtInRecipes, application: IncidentApplication? = nil,
+    testsRecipes: Bool = false
   ) throws(LabError) -> Incident {
     var discarded: [String] = []
-    for var incident in draws(seed: seed, level: level, recipes: recipes, application: application) {
+    let strict = draws(seed: seed, level: level, recipes: recipes, application: application)
+    for (number, var incident) in (testsRecipes ? strict + strict : strict).enumerated() {
       if incident.causes.isEmpty { throw .refused("none of the recipes fits this application. Allow more of them.") }
-      guard let flaw = try incident.rehearse() else {
+      if number >= strict.count {
+        incident.requiresEarlierState = false
+        incident.warnings = [
+          "the check neither deploys nor compares with the earlier state, because of \(discarded[number - strict.count])"
+        ]
+      }
+      guard let flaw = try incident.rehearse(triesRestart: testsRecipes) else {
         incident.discardedDraws = discarded
         return incident
       }
-      discarded.append(incident.causes.map(\.recipe.name).joined(separator: " + ") + ": " + flaw)
+      discarded.append(incident.recipeNames + ": " + flaw)
     }
     let reasons = Set(discarded).sorted().map { "\n  " + $0 }.joined()
     throw .refused(
@@ -61,21 +83,16 @@ package struct Incident: Sendable {
     }
   }
 
-  /// Returns the other language's version of a lab file; nil unless this build makes that file of its built-in parts.
-  package static func translation(of text: String, isKorean: Bool, seed: UInt64, level: Int) -> String? {
-    for var incident in draws(seed: seed, level: level) {
-      incident.symptom = Symptom.allCases.first { text.includes("\nALERT \($0): ") } ?? .site
-      if incident.labFile(inKorean: isKorean) == text { return incident.labFile(inKorean: !isKorean) }
-    }
-    return nil
-  }
-
-  /// Draws up to `level` causes. The first is as hard as the level, if such a recipe fits, and the others no harder.
+  /// Draws up to `level` causes. The first is as hard as the level, if such a recipe fits, and the others easier.
   private static func drawCauses(
     level: Int, from recipes: [IncidentRecipe], for application: IncidentApplication, using random: inout SeededRNG
   ) -> [PlantedCause] {
-    var shuffled = recipes
+    var shuffled = recipes.map { application.values["deploy"] == nil ? $0 : $0.inStackFile }
     random.shuffle(&shuffled)
+    // Each kind of cause has the same chance, however many recipes it has.
+    var kinds = Cause.Kind.allCases
+    random.shuffle(&kinds)
+    shuffled = kinds.flatMap { kind in shuffled.filter { $0.cause == kind } }
     var causes: [PlantedCause] = []
     func plantFirstFitting(of candidates: [IncidentRecipe]) {
       let taken = Set(causes.flatMap(\.claims))
@@ -85,62 +102,12 @@ package struct Incident: Sendable {
       }
     }
     plantFirstFitting(of: shuffled.filter { $0.level == level } + shuffled.filter { $0.level < level } + shuffled)
-    for _ in 1..<level { plantFirstFitting(of: shuffled.filter { $0.level <= level }) }
-    return causes.filter { $0.service != nil } + causes.filter { $0.service == nil }
-  }
-
-  /// Returns the lab file. Both languages have the same commands.
-  package func labFile(inKorean isKorean: Bool) -> String {
-    let frame = IncidentFrame.builtIn
-    var values = application.placeholders.merging(frame.texts.mapValues { $0.text(inKorean: isKorean) }) { own, _ in own
-    }
-    func sentences(_ text: KeyPath<IncidentRecipe, TranslatedText>, of cause: PlantedCause) -> String {
-      cause.fill(cause.recipe[keyPath: text].text(inKorean: isKorean))
-    }
-    func commandList(of cause: PlantedCause) -> String {
-      cause.fill(cause.recipe.lookCommands).split(separator: "\n").map { "- `\($0)`" }.joined(separator: "\n")
-    }
-    let hints =
-      ["<hint-\(symptom)>"] + causes.reversed().map { sentences(\.hint, of: $0) }
-      + causes.reversed().map { "<hint-commands>\n\n" + commandList(of: $0) }
-    let partialRepairs = causes.indices.filter { _ in causes.count > 1 }.map { left in
-      "```wrong repaired\n\(repairs(of: causes.indices.filter { $0 != left }.map { causes[$0] }))\n```"
-    }
-    let keptGoals = causes.compactMap { cause in
-      cause.recipe.keptGoal.map { cause.fill("\($0.goal)\nelse: \($0.message.text(inKorean: isKorean))") }
-    }
-    let stories = causes.map { "**\(sentences(\.story, of: $0))** <debrief-commands>\n\n\(commandList(of: $0))" }
-    values["seed"] = String(seed)
-    values["level"] = String(level)
-    values["causes"] = causes.map(\.recipe.cause.rawValue).joined(separator: ", ")
-    values["symptom"] = symptom.rawValue
-    values["symptom-text"] = "<symptom-\(symptom)>"
-    values["breaks"] = causes.map(breakCommands).joined(separator: "\n")
-    values["repairs"] = repairs(of: causes)
-    values["partial-repairs"] = partialRepairs.joined(separator: "\n\n")
-    values["kept-goals"] = keptGoals.joined(separator: "\n")
-    values["hints"] = hints.map { "```hint repaired\n\($0)\n```" }.joined(separator: "\n\n")
-    values["stories"] = stories.joined(separator: "\n\n")
-    values["some-service"] = application.services.first { $0["health"] != nil }?["service"]
-    values["some-node"] = application.probedNodes.last
-    let lines = frame.lab.split(separator: "\n", omittingEmptySubsequences: false).compactMap { line in
-      let filled = String(line).filled(with: values)
-      return filled.isEmpty && !line.isEmpty ? nil : filled
-    }
-    return lines.joined(separator: "\n").replacing("\n\n\n", with: "\n\n")
-  }
-
-  private func breakCommands(of cause: PlantedCause) -> String {
-    let commands = cause.fill(cause.recipe.breakCommands) + "\n$ swarmlab clock advance 45s"
-    guard level > 1, let service = cause.service else { return commands }
-    // After one more change, `docker service rollback` no longer repairs it unseen.
-    return commands
-      + "\n[root@<manager> ~]# docker service update -d --label-add ticket=OPS-\(seed % 900 + 100) \(service)"
-      + "\n$ swarmlab clock advance 45s"
-  }
-
-  private func repairs(of causes: [PlantedCause]) -> String {
-    causes.reversed().map { $0.fill($0.recipe.repairCommands) + "\n$ swarmlab clock advance 2m" }.joined(
-      separator: "\n")
+    let kindsOfLevel = Set(recipes.filter { $0.level == level }.map(\.cause))
+    let further = shuffled.filter { $0.level <= level }
+    // Level 3 is harder by its first cause, and only now and then by a third.
+    let count = level == 3 && recipes.count > level ? random.pick([2, 2, 2, 3]) ?? level : level
+    for _ in 1..<count { plantFirstFitting(of: further.filter { !kindsOfLevel.contains($0.cause) } + further) }
+    let byHand = causes.filter { !$0.recipe.deploys }
+    return causes.filter(\.recipe.deploys) + byHand.filter { $0.service != nil } + byHand.filter { $0.service == nil }
   }
 }

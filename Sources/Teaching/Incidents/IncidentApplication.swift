@@ -8,7 +8,7 @@ package struct IncidentApplication: Sendable {
   /// The facts of each service: `service`, `role` and `image`, and those of `replicas`, `tasks`, `network`, `published`,
   /// `target`, `health` and `home` that apply.
   var services: [Placeholders]
-  /// The values of `application-setup`, `application-text` and `application-trials`, and the names that they use.
+  /// The values of `application-setup` and `node-list`, and those that replace the frame's.
   var values: Placeholders
 
   /// Requests and causes keep to this many managers and as many workers, so that a check of a large swarm is quick.
@@ -25,11 +25,7 @@ package struct IncidentApplication: Sendable {
   static func builtIn(seed: UInt64) -> IncidentApplication {
     let frame = IncidentFrame.builtIn
     var random = SeededRNG(seed: seed, label: "incident application")
-    var values = frame.applicationValues.draw(using: &random)
-    values["application-setup"] = frame.setup
-    values["application-trials"] = frame.trials
-    values["application-text"] = "<built-in-text>"
-    values["node-list"] = "{managers: 3, workers: 3}"
+    let values = frame.shopChoices.draw(using: &random).merging(frame.shopValues) { own, _ in own }
     let services = frame.services.map { $0.mapValues { $0.filled(with: values) } }
     return IncidentApplication(
       nodes: .formed(managers: 3, workers: 3), managerCount: 3, services: services, values: values)
@@ -70,8 +66,8 @@ package struct IncidentApplication: Sendable {
 
   private static func tableRow(of service: Placeholders) -> String {
     let cells = [
-      service["service"], service["replicas"] ?? service["tasks"], service["image"], service["health"].map { _ in "✓" },
-      service["home"],
+      service["service"], service["replicas"] ?? service["tasks"], service["health"].map { _ in "✓" }, service["home"],
+      service["image"],
     ]
     return "| " + cells.map { $0.map { "`\($0)`" } ?? "" }.joined(separator: " | ") + " |"
   }

@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import Causes
 import LabFiles
 import SimBase
@@ -13,17 +14,25 @@ package struct IncidentRecipe: Sendable {
   /// What no other cause of the incident may touch, besides the recipe's own nodes and service.
   let claims: String
   let values: ValueChoices
-  let breakCommands: String
-  let repairCommands: String
+  private(set) var breakCommands: String
+  private(set) var repairCommands: String
+  /// What replaces those commands in an application that has a stack file.
+  private var stackCommands: (breaking: String, repairing: String)?
+  /// A command that succeeds once the cause is gone, after which its hints are left out.
+  let repairedCommand: String?
   /// The commands whose output reveals the cause.
   let lookCommands: String
   /// A further goal of the check, and the message while it is not met.
   let keptGoal: (goal: String, message: TranslatedText)?
   let hint: TranslatedText
   let story: TranslatedText
+  let prevention: TranslatedText?
+  /// The number of the built-in lesson on this cause.
+  let lesson: String?
 
   private static let keys: [String] = [
-    "name", "cause", "level", "roles", "claims", "values", "break", "repair", "look", "keep", "hint", "story",
+    "name", "cause", "level", "roles", "claims", "values", "break", "repair", "stack", "look", "keep", "until", "hint",
+    "story", "prevent", "lesson",
   ]
 
   /// Reads a YAML list of recipes.
@@ -56,17 +65,35 @@ package struct IncidentRecipe: Sendable {
     }
     hint = try TranslatedText(field.required("hint"))
     story = try TranslatedText(field.required("story"))
+    prevention = try field.optional("prevent").map(TranslatedText.init)
+    repairedCommand = try field.optional("until").map(Self.commands)
+    lesson = try field.optional("lesson")?.stringValue()
+    if let lesson, BuiltInLabs.resolveFileName(of: lesson + ".ko") == nil {
+      throw field.validationError("there is no lesson \(lesson). Write a number that `swarmlab lab ls` lists.")
+    }
+    if let stack = try field.optional("stack") {
+      stackCommands = (try Self.commands(in: stack.required("break")), try Self.commands(in: stack.required("repair")))
+    }
     let known = IncidentFrame.builtIn.placeholdersOfRecipes
-    if let unknown = neededPlaceholders.subtracting(known).min() {
+    if let unknown = neededPlaceholders.union(inStackFile.neededPlaceholders).subtracting(known).min() {
       throw field.validationError(
         "<\(unknown)> has no value. Add it under `values:`, or use one of \(known.sorted().joined(separator: ", ")).")
     }
   }
 
+  var inStackFile: IncidentRecipe {
+    var recipe = self
+    recipe.breakCommands = stackCommands?.breaking ?? breakCommands
+    recipe.repairCommands = stackCommands?.repairing ?? repairCommands
+    return recipe
+  }
+
+  var deploys: Bool { breakCommands.includes("<deploy>") }
+
   /// The placeholders that the application must supply. The recipe fits only where all have a value.
   var neededPlaceholders: Set<String> {
-    let texts = [breakCommands, repairCommands, lookCommands, claims, keptGoal?.goal ?? ""]
-    let sentences = [hint, story].flatMap { [$0.text(inKorean: false), $0.text(inKorean: true)] }
+    let texts = [breakCommands, repairCommands, lookCommands, claims, keptGoal?.goal ?? "", repairedCommand ?? ""]
+    let sentences = [hint, story, prevention ?? story].flatMap { [$0.text(inKorean: false), $0.text(inKorean: true)] }
     return Set((texts + sentences + values.choices.values.joined()).flatMap(\.placeholders))
       .subtracting(values.choices.keys)
   }

@@ -6,6 +6,8 @@ struct PlantedCause: Sendable {
   private(set) var values: Placeholders
   /// The nodes, services and other names that no second cause may touch.
   private(set) var claims: Set<String> = []
+  /// What the last of the recipe's `lookCommands` printed in the rehearsal.
+  var decidingOutput: String = "-"
 
   /// The placeholders that stand for a node of the seed's choice. The first manager is never broken.
   static let nodeRoles: [String] = ["worker", "follower", "second-follower"]
@@ -25,7 +27,7 @@ struct PlantedCause: Sendable {
       values[role] = node
       claims.insert(node)
     }
-    if needed.contains("service") {
+    if needed.contains("service") || needed.contains("section") {
       let fitting = application.services.filter { facts in
         (recipe.roles.isEmpty || recipe.roles.contains(facts["role", default: ""]))
           && !taken.contains(facts["service", default: ""])

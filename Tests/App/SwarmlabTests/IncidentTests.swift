@@ -60,6 +60,68 @@ import Testing
       """
     ).lines
     #expect(lines.contains { $0.hasPrefix("Customers lost") })
-    #expect(lines.contains { $0.contains("다음 명령으로 확인할 수 있었습니다.") })
+    #expect(lines.contains { $0.contains("다음 명령으로 확인할 수 있습니다.") })
+  }
+
+  /// Plants a recipe, runs `repair` on the first manager, and returns what the check says.
+  private func verdict(on recipe: String, after repair: String) throws -> String {
+    try Command().script(
+      """
+      swarmlab lab incident --seed 1 --only \(recipe) a.lab.md >&2
+      { sed '/^```solution/,$d' a.lab.md; cat; } >b.lab.md <<'END'
+      ```solution repaired
+      [root@manager1 ~]# \(repair)
+      $ swarmlab clock advance 2m
+      ```
+      END
+      swarmlab lab test --seeds 1 b.lab.md || true
+      """
+    ).out
+  }
+
+  @Test(arguments: [
+    ("scaled-to-zero", "docker service scale -d shop_booking=3", "the next deployment undid your repair"),
+    ("engine-stopped", "ssh worker1 systemctl start docker", "did not come back after a reboot: worker1"),
+    (
+      "volume-renamed", "curl -X PUT -d item=bicycle manager1:8088/orders/1001",
+      "does not return order 1001 as it was stored"
+    ),
+    (
+      "restart-condition-none", "docker service update -d --force shop_cache",
+      "shop_cache no longer replaces a task that ends"
+    ),
+  ])
+  func aRepairThatLeavesTheCauseOrLosesDataIsToldSo(recipe: String, repair: String, message: String) throws {
+    #expect(try verdict(on: recipe, after: repair).contains(message))
+  }
+
+  @Test func aTeachersRecipeThatARestartSolvesGetsAWarning() throws {
+    let text = try Command().script(
+      """
+      sed 's/@<manager>.*pause <worker>/@<worker> ~]# systemctl stop docker/; s/@<manager>.*active <worker>/@<worker> ~]# systemctl start docker/' >r.yml <<'END'
+      \(Self.recipe)
+      END
+      swarmlab lab incident --seed 1 --recipes r.yml --only own a.lab.md 2>&1
+      """
+    ).out
+    #expect(text.contains("warning: restarting the lab solves own."))
+    #expect(text.contains("Wrote a.lab.md"))
+  }
+
+  @Test func anInterruptedSetupIsMadeAgain() throws {
+    let text = try Command().script(
+      """
+      swarmlab lab copy 201 a.lab.md >&2
+      sed -i.old 's/^```setup/&\\n$ for second in $(seq 30); do sleep 1; done/' a.lab.md
+      swarmlab up --lab a.lab.md >&2 &
+      for _ in $(seq 6000); do grep -qs '"began"' "$SWARMLAB_HOME/lab/book" && break; sleep 0.01; done
+      kill -9 $!; wait
+      swarmlab lab check 2>&1 || true
+      swarmlab up --lab a.lab.md 2>&1
+      swarmlab lab goto end
+      """
+    ).out
+    #expect(text.contains("the lab's set-up was interrupted"))
+    #expect(text.contains("so the lab is made again"))
   }
 }

@@ -55,7 +55,9 @@ extension LabFilesCommand {
       if keepsLab { try folder.checkCanBeSetAside() }
       let seed = seed ?? .random(in: Incident.randomSeeds)
       let incident = try Incident.generate(
-        seed: seed, level: level, recipes: readRecipes(), application: readApplication())
+        seed: seed, level: level, recipes: readRecipes(), application: readApplication(),
+        testsRecipes: verbose || !recipes.isEmpty)
+      for warning in incident.warnings { CommandLineIO.writeError("warning: \(warning)".printable) }
       if verbose { for draw in incident.discardedDraws { CommandLineIO.writeError("discarded: \(draw)".printable) } }
       try CommandOutputFile(path: file).create(
         with: Array(incident.labFile(inKorean: file.hasSuffix(".ko.lab.md")).utf8))
@@ -66,7 +68,7 @@ extension LabFilesCommand {
     }
 
     private func readRecipes() throws -> [IncidentRecipe] {
-      var all = Incident.builtInRecipes
+      var all = Incident.builtInRecipes + (only.isEmpty ? [] : Incident.variantRecipes)
       for path in recipes {
         let own = try IncidentRecipe.readAll(UserEditedFile(path: path).readYAML(), file: path)
         all = all.filter { !own.map(\.name).contains($0.name) } + own

@@ -43,6 +43,10 @@ extension LabFilesCommand {
         throw code
       }
       let folder = try LessonLabNameOption.labFolder(lab.name)
+      if folder.hasInterruptedSetup {
+        throw LabError.undecided(
+          "the lab's set-up was interrupted. `\(CommandLineIO.program) up --name \(folder.name)` makes it again.")
+      }
       let file = words.first.flatMap { isLabFileArgument($0, for: folder) ? $0 : nil }
       let lesson = try LessonLabNameOption.loadLesson(file, of: folder)
       let checks = try Self.selectChecks(

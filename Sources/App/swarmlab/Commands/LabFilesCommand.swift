@@ -241,7 +241,7 @@ enum LabFileLoader {
   /// Returns a warning for each picture, link and HTML tag that the dashboard cannot show.
   static func textWarnings(for document: LabDocument, in file: String) -> [String] {
     let linter = MarkdownLinter(document, file: file) { name in
-      BuiltInLabs.lessons.contains(name) ? BuiltInLabs.contents(ofFile: name) : nil
+      BuiltInLabs.lessons.contains(name) ? BuiltInLabs.contents(ofFile: name) : BuiltInLabs.diagram(named: name)
     }
     return linter.warnings
   }

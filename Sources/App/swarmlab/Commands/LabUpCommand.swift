@@ -178,6 +178,11 @@ struct LabUpCommand: ParsableCommand {
     folder.waitUntilStopped()
     if folder.isRunning, managers != nil || workers != nil, try tryAddMissingNodes(folder) { return }
     let lessonFile = try lesson.map { try LabFileLoader.readLesson($0, for: folder) }
+    if source == nil, !foreground, folder.hasInterruptedSetup, let own = Lesson(of: folder), lessonFile ?? own == own {
+      CommandLineIO.writeError("The set-up of \(own.name) was interrupted, so the lab is made again.".printable)
+      try RecreateLabCommand.recreateLab(folder, for: own)
+      return ready(folder, try folder.readConfiguration(), true)
+    }
     var hasSetupFailed = false
     func finishStarting(_ plan: LabConfiguration, isNew: Bool) {
       do { if isNew, let file { try ComposeLab(at: file).start(in: folder, plan: plan) } } catch {

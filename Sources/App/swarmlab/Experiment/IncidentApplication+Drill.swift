@@ -44,7 +44,7 @@ extension IncidentApplication {
     var setup = ["[root@<manager> ~]# docker swarm init --advertise-addr <manager-address>"] + joins + labels
     setup += networks.sorted().map { Self.docker(["network", "create", "--driver", "overlay", $0]) } + commands
     let values: Placeholders = [
-      "application-setup": setup.joined(separator: "\n"), "application-text": "<drill-text>", "application-trials": "",
+      "application-setup": setup.joined(separator: "\n"),
       "node-list": "[" + ordered.map(\.name).joined(separator: ", ") + "]",
     ]
     self.init(

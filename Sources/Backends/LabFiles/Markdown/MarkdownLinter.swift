@@ -8,13 +8,13 @@ package struct MarkdownLinter {
 
   private let document: LabDocument
   private let file: String
-  private let readBuiltInLesson: (_ name: String) -> [UInt8]?
+  private let readBuiltInFile: (_ name: String) -> [UInt8]?
   private var folder: String { Files.parentFolder(of: file) }
 
-  package init(_ document: LabDocument, file: String, readBuiltInLesson: @escaping (_ name: String) -> [UInt8]?) {
+  package init(_ document: LabDocument, file: String, readBuiltInFile: @escaping (_ name: String) -> [UInt8]?) {
     self.document = document
     self.file = file
-    self.readBuiltInLesson = readBuiltInLesson
+    self.readBuiltInFile = readBuiltInFile
   }
 
   /// One line for each problem, with its file and line.
@@ -33,6 +33,7 @@ package struct MarkdownLinter {
       }
       return "the HTML tag <\(name)> will be shown as text: write Markdown instead"
     case .picture(_, let target):
+      if target.hasSuffix(".svg"), readBuiltInFile(target) != nil { return nil }
       do { _ = try LabPicture(target: target, inFolder: folder) } catch {
         return "the picture \(target) will not be shown: \(error)"
       }
@@ -51,7 +52,7 @@ package struct MarkdownLinter {
     }
     let bytes: [UInt8]
     do { bytes = try ConfinedFolder(path: folder).read(target.path, maximumMiB: 1) } catch {
-      guard let builtIn = readBuiltInLesson(target.path) else { return error.description }
+      guard let builtIn = readBuiltInFile(target.path) else { return error.description }
       bytes = builtIn
     }
     do { return problem(withAnchor: target.fragment, in: try LabDocument(DecodedTextFile(bytes))) } catch {

@@ -7,7 +7,7 @@ package struct TrialCommand {
   /// What a command printed, and its exit status, which is nil if it timed out.
   package struct Outcome {
     package let output: [UInt8]
-    let status: Int?
+    package let status: Int?
   }
 
   let machine: CommandLocation

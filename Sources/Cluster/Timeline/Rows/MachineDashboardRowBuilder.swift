@@ -42,11 +42,24 @@ struct MachineDashboardRowBuilder {
     return [
       "lastIndex": .of(status.lastIndex), "committed": .of(status.committed),
       "lastTerms": .array(shownIndices.compactMap { node.logEntry(at: $0) }.map { .of($0.term) }),
+      "lastTermSince": .of(firstIndexOfTerm(at: status.lastIndex, on: node)),
+      "lastWrite": node.logEntry(at: status.lastIndex)?.write ?? .null,
       "role": .of(status.role.feedName), "term": .of(status.term), "applied": .of(status.applied),
       "leader": .of(members.first { $0.id == status.leader }.map { nodeName(of: $0.node) }),
       "managers": .of(members.map { nodeName(of: $0.node) }.sorted()),
       "unreachable": .of(members.filter { !$0.isReachable }.map { nodeName(of: $0.node) }.sorted()),
     ]
+  }
+
+  /// Returns the first entry that a manager still has of the term of another entry. Terms never fall along a log.
+  private func firstIndexOfTerm(at index: UInt64, on node: SwarmNode) -> UInt64 {
+    guard let term = node.logEntry(at: index)?.term else { return index }
+    var (low, high): (UInt64, UInt64) = (1, index)
+    while low < high {
+      let middle = (low + high) / 2
+      if node.logEntry(at: middle)?.term == term { high = middle } else { low = middle + 1 }
+    }
+    return low
   }
 
   /// Returns, for each node whose traffic does not get everywhere, the nodes that it cannot reach.

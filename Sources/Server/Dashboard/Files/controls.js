@@ -53,6 +53,10 @@ export class Controls {
     this.#runDocker(leader, 'service create --name web --replicas 6 --publish 8080:80 nginx:alpine'.split(' '));
   }
 
+  createNetwork({ leader }) {
+    this.#runDocker(leader, ['network', 'create', '--driver', 'overlay', `late${leader.raft.lastIndex + 1}`]);
+  }
+
   // Gives nginx another version. Of other images no second tag is known, so their tasks are only replaced.
   updateService({ name, image }, { leader }) {
     const next = image === 'nginx:1.27-alpine' ? 'nginx:1.28-alpine' : 'nginx:1.27-alpine';

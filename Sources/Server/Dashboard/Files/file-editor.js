@@ -2,6 +2,7 @@
 import { CodeArea } from './code-area.js';
 import { el, patch } from './dom.js';
 import { t } from './language.js';
+import { NanoKeys } from './nano-keys.js';
 import { ViKeys } from './vi-keys.js';
 
 const largestFile = 4 << 20;
@@ -34,14 +35,15 @@ export class FileEditor {
   #place;
   #ask;
   #onClose;
-  #vi = null;
+  #keys = null;
 
-  // `ask` sends a file request and resolves to the response.
-  constructor(place, ask, onClose, isVi) {
+  // `ask` sends a file request and resolves to the response. `program` is `vi`, `nano` or undefined.
+  constructor(place, ask, onClose, program) {
     this.#place = place;
     this.#ask = ask;
     this.#onClose = onClose;
-    if (isVi) this.#vi = new ViKeys(this.#code.field, {
+    const Keys = { vi: ViKeys, nano: NanoKeys }[program];
+    if (Keys) this.#keys = new Keys(this.#code.field, {
       save: async () => Boolean(await this.#save()), isUnsaved: () => this.isUnsaved, close: onClose,
       say: (text, look) => this.#setStatus(text, look),
     });
@@ -52,7 +54,7 @@ export class FileEditor {
     this.element = el('div', { class: 'editor', onkeydown: event => this.#saveOnShortcut(event) },
       el('form', { class: 'bar', onsubmit },
         el('label', {}, this.#pathLabel, this.#path), this.#buttons, this.#picker),
-      this.#list, this.#code.element, el('div', { class: 'editor-footer' }, this.#vi?.commandLine, this.#status, this.#keyHelp));
+      this.#list, this.#code.element, el('div', { class: 'editor-footer' }, this.#keys?.commandLine, this.#status, this.#keyHelp));
     this.render();
   }
 
@@ -81,7 +83,7 @@ export class FileEditor {
     const { path, names, bytes, saved } = this.#shown;
     const button = (label, onclick, look = 'small quiet') => el('button', { type: 'button', onclick, class: look }, label);
     patch(this.#pathLabel, t('Path on {place}', { place: this.#place }));
-    patch(this.#keyHelp, saved !== undefined && (this.#vi ? ViKeys.help : t('Tab indents. Escape, then Tab leaves the text.')));
+    patch(this.#keyHelp, saved !== undefined && (this.#keys?.help ?? t('Tab indents. Escape, then Tab leaves the text.')));
     this.#code.setLabel(t('File contents'), this.#keyHelp.textContent);
     patch(this.#buttons, el('button', { class: 'small quiet' }, t('Open')),
       saved !== undefined && button(t('Save'), () => this.#save(), 'small primary'),

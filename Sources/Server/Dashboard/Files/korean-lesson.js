@@ -33,6 +33,7 @@ addKorean({
   'Solved': '해결',
   '{met} of {total} goals met': '목표 {total}개 중 {met}개 달성',
   'Also checked as you work': '작업하는 동안 자동으로 확인합니다',
+  'Next incident': '다음 장애',
   'Hint {number}': '힌트 {number}',
   'Hint {number} of {total}': '힌트 {number}/{total}',
   'Solution': '풀이',

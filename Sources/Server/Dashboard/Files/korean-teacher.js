@@ -50,6 +50,8 @@ addKorean({
   'Last commands, newest first': '최근 명령 (최신순)',
   'checks: {checks}': '확인 {checks}회',
   'hints: {hints}': '힌트 {hints}개',
+  'A repair': '복구 방법',
+  'What is broken': '고장 난 곳',
   'causes: {causes}': '원인: {causes}',
   'saw the solution': '풀이를 봄',
   'No commands yet.': '아직 실행한 명령이 없습니다.',

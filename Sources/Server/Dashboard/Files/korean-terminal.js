@@ -62,6 +62,11 @@ addKorean({
   'Tab indents. Escape, then Tab leaves the text.': 'Tab은 들여쓰기입니다. Escape 다음에 Tab을 누르면 벗어납니다.',
   'A small vi: i types, Escape ends that. x, dd and u edit. :wq saves and quits, :q! discards.':
     '작은 vi입니다. i로 입력을 시작하고 Escape로 끝냅니다. x, dd, u로 고칩니다. :wq는 저장 후 종료, :q!는 버리고 종료입니다.',
+  'This vi does not know {keys}. Press Escape.': '이 vi에는 {keys} 명령이 없습니다. Escape를 누르세요.',
+  'Not found: {text}': '찾을 수 없습니다: {text}',
+  'Ctrl+O saves, and Ctrl+X quits. Tab indents. Escape, then Tab leaves the text.':
+    'Ctrl+O는 저장, Ctrl+X는 종료, Tab은 들여쓰기입니다. Escape 다음에 Tab을 누르면 입력란을 벗어납니다.',
+  'Save your changes? Y saves, N discards, and any other key goes back.': '저장할까요? Y는 저장, N은 버리기, 다른 키는 돌아가기입니다.',
   'This vi does not know {keys}. Press i to type.': '이 vi에는 {keys} 명령이 없습니다. 입력하려면 i를 누르세요.',
   'Not saved. :wq saves and quits, :q! discards.': '저장되지 않았습니다. :wq는 저장 후 종료, :q!는 버리고 종료입니다.',
   'Command of vi': 'vi 명령',

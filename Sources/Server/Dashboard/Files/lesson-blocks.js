@@ -52,10 +52,12 @@ export function lessonExerciseView(part, context) {
     el('div', { class: 'bar' },
       blockButton(part, context, t('Check {exercise}', part), t('Check')),
       hints.length < part.hintCount && el('button', { class: 'small', onclick: () => request('hint') },
-        t('Hint {number} of {total}', { number: hints.length + 1, total: part.hintCount })),
+        // The number of a challenge's hints would tell that of its causes.
+        t(part.isWithheld ? 'Hint {number}' : 'Hint {number} of {total}', { number: hints.length + 1, total: part.hintCount })),
       part.isWithheld && el('button', { class: 'small quiet', onclick: giveUp }, t('Give up')),
       isWatched && el('span', { class: 'muted' }, t('Also checked as you work'))),
-    lesson.progress.debrief && part === lesson.parts.findLast(each => each.exercise) && debriefView(lesson.progress.debrief),
+    lesson.progress.debrief && part === lesson.parts.findLast(each => each.exercise)
+      && debriefView(lesson.progress.debrief, /^incident-[123]\./.test(lesson.id) ? () => context.actions.startLesson(lesson.id) : null),
     part.solution.length > 0 && context.fold({
       key: `solution ${part.exercise}`, summary: t('Solution'), onOpen: () => request('solution'),
       children: commandBlockView({ line: part.solution[0].line, commands: part.solution, isSolution: true }, context),

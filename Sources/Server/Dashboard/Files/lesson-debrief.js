@@ -12,8 +12,11 @@ import { t } from './language.js';
  * @property {{ at: number, machine: string, script: string }[]} commands
  */
 
-/** @param {ChallengeRecord} record */
-export function debriefView(record) {
+/**
+ * @param {ChallengeRecord} record
+ * @param {(() => void) | null} startNext Starts another incident of the same level.
+ */
+export function debriefView(record, startNext) {
   /** @param {number} at */
   const sinceStart = at => {
     const seconds = Math.max(0, Math.floor((at - (record.began ?? at)) / 1e9));
@@ -26,6 +29,7 @@ export function debriefView(record) {
       record.outcome === 'solved' ? t('Solved after {time} of lab time.', { time }) : t('Given up after {time} of lab time.', { time }),
       ' ', record.sent > 0 && t('Customers lost {lost} of {sent} requests.', record),
       ' ', t('The board and its timeline now show everything, with your commands.')),
+    startNext && record.outcome === 'solved' && el('p', {}, el('button', { class: 'small primary', onclick: startNext }, t('Next incident'))),
     record.commands.length > 0 && el('ol', { tabindex: 0, 'aria-label': t('Your commands') },
       record.commands.map(({ at, machine, script }) =>
         el('li', {}, el('time', {}, sinceStart(at)), el('code', {}, el('span', { class: 'muted' }, `${machine}# `), script)))));

@@ -6,6 +6,7 @@ import './korean-lesson.js';
 import { language, t } from './language.js';
 import { askAboutLab } from './lesson-dialog.js';
 import { englishLessonID, lessonLanguage, replacedLabLabel } from './lesson-names.js';
+import { lessonNameOf, rememberedSolvedLessons } from './lesson-solved.js';
 import { requestJSON } from './request.js';
 
 // A lesson's group is the first digit of its three-digit number. Generated incidents have none.
@@ -29,7 +30,7 @@ export class LessonPicker {
   }
 
   async open() {
-    const { lessons = [], replaced = [], student, message } = await requestJSON(`${labPath}about`);
+    const { lessons = [], replaced = [], solved = rememberedSolvedLessons(), student, message } = await requestJSON(`${labPath}about`);
     this.#isStudent = Boolean(student);
     const groups = groupBy(lessonsInPageLanguage(lessons), lesson => lesson.id.match(/^([012](?=\d\d\D)|incident(?=-[123]\.))/)?.[1]);
     const canRestart = this.#currentID || student;
@@ -44,7 +45,7 @@ export class LessonPicker {
       el('div', { class: 'lesson-groups' }, lessonGroups.filter(group => groups.has(group.digit)).map(group => el('div', {},
         el('h3', {}, t(group.title)),
         el('p', { class: 'muted' }, t(group.description)),
-        el('ul', {}, groups.get(group.digit).map(lesson => this.#itemView(lesson)))))));
+        el('ul', {}, groups.get(group.digit).map(lesson => this.#itemView(lesson, solved)))))));
     this.#showStatus(message ?? t('Starting a lesson recreates the lab.'), message && 'bad');
     if (!this.#dialog.open) this.#dialog.showModal();
   }
@@ -55,18 +56,20 @@ export class LessonPicker {
     const { lessons = [], student } = await requestJSON(`${labPath}about`);
     const listed = lessons.find(lesson => lesson.id === link.split('/').at(-1));
     if (student && !listed) return this.#showError(t('This class does not offer {link}. Ask your teacher to add it.', { link }));
-    return this.#start(student ? { id: listed.id } : { link }, t('Start “{title}”?', listed ?? { title: link }));
+    const isListedOnly = student || listed?.id.startsWith('incident-');
+    return this.#start(isListedOnly ? { id: listed.id } : { link }, t('Start “{title}”?', listed ?? { title: link }));
   }
 
   get #currentID() {
     return this.#workspace.lesson.id ?? '';
   }
 
-  #itemView({ id, title }) {
+  #itemView({ id, title }, solved) {
     return el('li', {}, el('button', {
       class: 'quiet', lang: lessonLanguage(id), 'aria-current': englishLessonID(id) === englishLessonID(this.#currentID) && 'true',
       onclick: () => this.#start({ id }, t('Start “{title}”?', { title })),
-    }, el('span', { class: 'lesson-number' }, id.match(/^\d*/)[0]), ' ', title || id));
+    }, el('span', { class: 'lesson-number' }, id.match(/^\d*/)[0]), ' ', title || id,
+    solved.includes(lessonNameOf(id)) && [' ', el('span', { class: 'good', role: 'img', 'aria-label': t('Solved') }, '✓')]));
   }
 
   #fileChooser() {

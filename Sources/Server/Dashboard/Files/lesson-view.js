@@ -6,6 +6,7 @@ import { hasChosenLanguage, language, onLanguageChange, setLanguage, t } from '.
 import { askAboutLab } from './lesson-dialog.js';
 import { LessonModel } from './lesson-model.js';
 import { lessonLanguage } from './lesson-names.js';
+import { rememberSolvedLesson } from './lesson-solved.js';
 import { LessonText } from './lesson-text.js';
 import { requestJSON } from './request.js';
 import { loadSetting, saveSetting } from './settings.js';
@@ -77,6 +78,9 @@ export class LessonView {
     const previous = lesson.progress;
     const wasDone = new Set(lesson.parts.filter(part => previous && lesson.isDone(part)));
     lesson.setProgress(progress);
+    const exercises = lesson.parts.filter(part => part.exercise);
+    const areAllDone = exercises.length > 0 && exercises.every(part => lesson.isDone(part));
+    if (progress.debrief ? progress.debrief.outcome === 'solved' : areAllDone) rememberSolvedLesson(lesson.id);
     const changed = lesson.parts.filter(part => previous && lesson.isDone(part) !== wasDone.has(part));
     const changedElsewhere = changed.filter(part => !lesson.runs.get(part.line)?.isRunning);
     for (const part of changedElsewhere) lesson.runs.delete(part.line);
@@ -144,7 +148,7 @@ export class LessonView {
     saveSetting(lessonStepSetting, `${lesson.key} ${step.number}`);
     this.element.hidden = false;
     this.element.setAttribute('aria-label', t('Lesson text'));
-    patch(this.#header, lesson.hasSections && this.#headerView(step));
+    patch(this.#header, lesson.steps.length > 1 && this.#headerView(step));
     patch(this.#notices, this.#noticeViews(step));
     patch(this.#footer, lesson.steps.length > 1 && this.#footerView(step));
     this.#text.show(lesson, step);

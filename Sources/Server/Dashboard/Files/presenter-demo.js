@@ -21,6 +21,9 @@ export function demoSteps(controls, picture) {
     step(t('Partition'), leader && !partition && machines.length > 1, () => controls.chaos('partition', sidesIsolatingLeader(picture))),
     step(t('Heal all'), faults.length > 0, () => controls.chaos('heal', 'all')),
     step(t('Update'), leader && service, afterResuming(() => controls.updateService(service, picture))),
+    step(t('Stall a write'), leader?.raft?.managers.length > 1 && !partition, afterResuming(async () => {
+      if (await controls.chaos('partition', sidesIsolatingLeader(picture))) controls.createNetwork(picture);
+    })),
   ];
 }
 

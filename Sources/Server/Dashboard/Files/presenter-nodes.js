@@ -1,4 +1,4 @@
-// Draws a node of the presenter's view: its rings, its state and the end of its Raft log.
+// Draws a node of the presenter's view: its rings and its state.
 import { el } from './dom.js';
 import { t } from './language.js';
 import { faultVerb } from './picture.js';
@@ -51,7 +51,7 @@ export function heartbeatRing(share, radius, isOverdue) {
   });
 }
 
-export function presenterNodeView(machine, point, layout, moment, log) {
+export function presenterNodeView(machine, point, layout, moment) {
   const { at, timers, isMotionReduced } = moment;
   const election = timers?.election.get(machine.id);
   const heartbeat = timers?.heartbeat.get(machine.id);
@@ -73,23 +73,15 @@ export function presenterNodeView(machine, point, layout, moment, log) {
   Boolean(heartbeat?.deadline) && heartbeatRing(remainingMs(heartbeat) / (heartbeat.deadline - heartbeat.at),
     radius + 8, isHeartbeatOverdue(machine, moment)),
   nodeCentre(machine, state, election, at),
-  log && raftLogView(log, layout.isTall ? -Math.sign(x) : 1),
   fittedText(machine.id, 29 * textScale, labelWidth, { class: 'node-name', x, y: nameY, 'text-anchor': anchor }),
   fittedText(shownStatus, 21 * textScale, labelWidth, { class: ['node-status', tone], x, y: statusY, 'text-anchor': anchor }));
 }
 
-// Draws a log entry, which holds its term and is filled once it is committed.
-export function raftEntryView(term, isCommitted, y = 0) {
+// Draws a log entry for the legend, which holds its term and is filled once it is committed.
+export function raftEntryView(term, isCommitted) {
   const half = logCellSize / 2 - 1;
-  return el('g', { class: ['raft-entry', isCommitted && 'is-committed'], transform: translateTo({ x: 0, y }) },
+  return el('g', { class: ['raft-entry', isCommitted && 'is-committed'] },
     el('rect', { x: -half, y: -half, width: 2 * half, height: 2 * half, rx: 3 }), fittedText(String(term), 15, 2 * half, {}));
-}
-
-// The newest entry is at the top, below its index. `side` is 1 for the right of the node, and -1 for the left.
-function raftLogView({ lastIndex, committed, lastTerms }, side) {
-  return el('g', { class: 'raft-log', transform: translateTo({ x: side * (nodeRadius + 14), y: -24 }) },
-    fittedText(`#${lastIndex}`, 16, 50, { class: 'node-status', y: -logCellSize }),
-    [...lastTerms].reverse().map((term, age) => raftEntryView(term, lastIndex - age <= committed, age * logCellSize)));
 }
 
 function nodeState({ up, frozen, raft }) {

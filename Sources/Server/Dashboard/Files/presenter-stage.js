@@ -4,6 +4,7 @@ import { t } from './language.js';
 import { menuButton } from './menu.js';
 import { presenterNodeLimit, requestTallyMs, tallyRequests } from './presenter-caption.js';
 import { StageLayout, nodeRadius } from './presenter-layout.js';
+import { raftLogTable } from './presenter-log.js';
 import { fittedText, presenterNodeView, translateTo } from './presenter-nodes.js';
 import { layOutTaskPills, taskPillView } from './presenter-tasks.js';
 import { flightsAt, stretchedFlightWallMs, trafficViews } from './presenter-traffic.js';
@@ -14,7 +15,9 @@ const leastSideTitleWidth = 240;
 export class PresenterStage {
   #drawing = el('svg', { role: 'group' });
   #menus = el('div', { class: 'presenter-menus' });
-  element = el('div', { class: 'presenter-stage' }, this.#drawing, this.#menus);
+  #area = el('div', { class: 'presenter-stage' }, this.#drawing, this.#menus);
+  #logs = el('div', { class: 'presenter-logs' });
+  element = el('div', { class: 'presenter-middle' }, this.#area, this.#logs);
   // Whether a node or a task has yet to reach its place.
   isMoving = false;
 
@@ -34,11 +37,12 @@ export class PresenterStage {
 
   draw(moment, source) {
     const { at, picture } = moment;
-    const { clientWidth, clientHeight } = this.element;
+    const { clientWidth, clientHeight } = this.#area;
     this.isMoving = false;
     if (picture.machines.length > presenterNodeLimit || clientHeight === 0) {
       patch(this.#drawing);
       patch(this.#menus);
+      patch(this.#logs);
       return;
     }
     const size = `${clientWidth} ${clientHeight}`;
@@ -59,11 +63,12 @@ export class PresenterStage {
     patch(this.#drawing,
       el('g', {}, layout.wall && presenterWallView(layout, picture)),
       el('g', {}, trails),
-      el('g', {}, picture.machines.map(machine =>
-        presenterNodeView(machine, pointOf(machine.id), layout, moment, this.#shownLog(machine)))),
+      el('g', {}, picture.machines.map(machine => presenterNodeView(machine, pointOf(machine.id), layout, moment))),
       el('g', {}, hasClients && presenterClientsView(requests, pointOf(''), layout)),
       el('g', { 'aria-hidden': true }, this.#taskViews(picture, layout, picture.leader && pointOf(picture.leader.id))),
       el('g', { 'aria-hidden': true }, markers));
+    const logs = picture.machines.map(machine => this.#shownLog(machine)).filter(Boolean);
+    patch(this.#logs, logs.length > 0 && raftLogTable(logs));
     patch(this.#menus, this.#getNodeMenu && picture.machines.map(({ id }) => this.#menuView(id, layout)));
   }
 
@@ -89,7 +94,7 @@ export class PresenterStage {
     this.#recentLogs.set(id, recent);
     this.isMoving ||= recent.length > 1;
     const lag = raft.role === 'leader' ? 0 : 1;
-    return { ...recent[indexBefore(lag)], committed: recent[indexBefore(lag + 2)].committed };
+    return { ...recent[indexBefore(lag)], manager: id, committed: recent[indexBefore(lag + 2)].committed };
   }
 
   #menuView(node, layout) {

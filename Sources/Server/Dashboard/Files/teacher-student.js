@@ -2,6 +2,7 @@
 import { labPath } from './address.js';
 import { el } from './dom.js';
 import { t } from './language.js';
+import { markdownViews } from './lesson-markdown.js';
 import { requestJSON } from './request.js';
 import { TitledDialog } from './teacher-dialog.js';
 import { currentExercises, exerciseMark, stuckTag, studentPosition } from './teacher-roster.js';
@@ -25,7 +26,7 @@ export class StudentDialog {
     if (!this.#dialog.isOpen) return;
     const student = roster.students.find(candidate => candidate.number === this.#number);
     if (!student) return this.#dialog.close();
-    const { commands, message } = await requestJSON(`${labPath}commands/${student.number}`);
+    const { commands, story, repair, message } = await requestJSON(`${labPath}commands/${student.number}`);
     if (student.number !== this.#number) return;
     const buttons = this.#actions.studentMenu(student).flat().filter(Boolean).map(({ label, run, isDanger }) =>
       el('button', { 'data-key': label, class: isDanger && 'quiet danger', onclick: run }, label));
@@ -36,8 +37,16 @@ export class StudentDialog {
       el('ul', {}, currentExercises(student).map(exerciseDetails)),
       el('h3', { class: 'eyebrow' }, t('Last commands, newest first')),
       message ? el('p', { class: 'bad' }, t(message)) : commandList(student, commands, roster.now),
+      story && storyView(story, repair),
     ]);
   }
+}
+
+function storyView(story, repair) {
+  const plain = { link: (_, children) => children, picture: (_, text) => text, fold: ({ children }) => children };
+  return el('div', { class: 'story' },
+    el('h3', { class: 'eyebrow' }, t('What is broken')), markdownViews(story, plain),
+    el('h3', { class: 'eyebrow' }, t('A repair')), el('pre', {}, repair.join('\n')));
 }
 
 function exerciseDetails(exercise) {

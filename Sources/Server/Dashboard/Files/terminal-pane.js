@@ -100,7 +100,7 @@ export class TerminalPane {
     for (const result of lessonResults) this.recap.add(place, result);
     const isNew = editing && editing.path !== this.#awaitedFiles.get(place);
     this.#awaitedFiles.set(place, editing?.path);
-    if (isNew) this.#edit(place, editing.place, editing.path, editing.isVi);
+    if (isNew) this.#edit(place, editing.place, editing.path, editing.isVi ? 'vi' : 'nano');
   }
 
   // A lost connection ends the shells. Editors keep their text.
@@ -126,7 +126,7 @@ export class TerminalPane {
   }
 
   // The file's place differs from the terminal's after `docker exec -it NODE vi FILE`.
-  #edit(place, filePlace, path, isVi = false) {
+  #edit(place, filePlace, path, program) {
     const ask = (type, fields) => this.#link.ask({ do: type, place: filePlace, pane: this.#number, ...fields });
     const close = () => {
       this.#editors.delete(place);
@@ -135,7 +135,7 @@ export class TerminalPane {
       this.select(place);
       this.focus();
     };
-    if (!this.#editors.get(place)?.isUnsaved) this.#editors.set(place, new FileEditor(filePlace, ask, close, isVi));
+    if (!this.#editors.get(place)?.isUnsaved) this.#editors.set(place, new FileEditor(filePlace, ask, close, program));
     this.recap.clear();
     this.select(place);
     this.#editors.get(place).open(path);

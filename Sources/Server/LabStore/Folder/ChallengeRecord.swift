@@ -28,7 +28,7 @@ package struct ChallengeRecord: Equatable, Sendable {
   package var lostRequests: Int64 = 0
 
   package static let refusal: String =
-    "is withheld until the challenge is solved. To give up, choose Give up in the lesson, or run "
+    "is withheld until the challenge is solved. To give up, choose Give up in the lesson. Outside the dashboard, run "
     + "`swarmlab lab debrief --give-up`."
   private static let mostCommands: Int = 200
   private static let longestScript: Int = 300

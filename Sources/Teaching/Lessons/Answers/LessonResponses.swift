@@ -11,8 +11,8 @@ import OSSupport
 struct LessonResponses: Equatable {
   /// The answers to the lesson as it is now, by the name of their question.
   private(set) var answers: [String: StudentAnswer] = [:]
-  /// The number of revealed hints of each exercise.
-  var hintCounts: [String: Int] = [:]
+  /// The indices of each exercise's revealed hints, in the order in which they were revealed.
+  var revealedHints: [String: [Int]] = [:]
   /// The attempt at a challenge, from the start of its set-up on.
   var challenge: ChallengeRecord?
   /// The same answers as they were given.
@@ -31,7 +31,11 @@ struct LessonResponses: Equatable {
     let json = stored.responses
     if !lesson.document.causes.isEmpty { challenge = challenge ?? ChallengeRecord(json: json["challenge"]) }
     for field in json["hints"].fields ?? [] {
-      hintCounts[field.key] = max(hintCounts[field.key] ?? 0, Int(field.value.int ?? 0))
+      // Earlier releases stored only how many of the first hints were revealed.
+      let first = lesson.hints(ofExercise: field.key).indices.prefix(max(0, Int(field.value.int ?? 0)))
+      let stored = json["hintIndices"][field.key].array?.compactMap { $0.int.map(Int.init) } ?? Array(first)
+      let known = revealedHints[field.key] ?? []
+      revealedHints[field.key] = known + stored.filter { !known.contains($0) }
     }
     var found = (json["answers"].fields ?? []).map { field in
       var answer = StudentAnswer(json: field.value, lesson: lesson.name, question: field.key)
@@ -69,10 +73,12 @@ struct LessonResponses: Equatable {
 
   var json: JSON {
     let given = givenAnswers.sorted { $0.key < $1.key }
-    let hints = hintCounts.sorted { $0.key < $1.key }.map { JSON.Field($0.key, .int(Int64($0.value))) }
+    let revealed = revealedHints.sorted { $0.key < $1.key }
+    let hints = revealed.map { JSON.Field($0.key, .int(Int64($0.value.count))) }
     return [
       "answers": .object(given.map { JSON.Field($0.key, $0.value.storedJSON) }),
       "tested": .stringArray(given.filter(\.value.isTested).map(\.key)), "hints": .object(hints),
+      "hintIndices": .object(revealed.map { JSON.Field($0.key, .integers($0.value)) }),
       "unmatched": .array(unmatchedAnswers.map(\.storedJSON)), "challenge": challenge?.json ?? .null,
     ]
   }

@@ -65,13 +65,24 @@ extension DashboardLesson {
 
   func revealHint(ofExercise name: String) throws(LabError) {
     let lesson = try currentLesson()
-    var count = lesson.hints(ofExercise: name).count
-    if count == 0 { throw .refused("This exercise has no hints.") }
-    try LessonResponses.update(to: lesson, in: folder) { responses in
-      count = min(count - 1, responses.hintCounts[name] ?? 0) + 1
-      responses.hintCounts[name] = count
+    let hints = lesson.hints(ofExercise: name)
+    if hints.isEmpty { throw .refused("This exercise has no hints.") }
+    var revealed = LessonResponses(to: lesson, in: folder).revealedHints[name] ?? []
+    if hints.indices.allSatisfy(revealed.contains) { return }
+    guard let next = hints.indices.first(where: { !revealed.contains($0) && isStillNeeded(hints[$0]) }) else {
+      throw .refused("The other hints are about what you have repaired. Check says what is still missing.")
     }
-    session.updateStudentResults { $0.recordHintUse(forExercise: name, count: count) }
+    try LessonResponses.update(to: lesson, in: folder) { responses in
+      revealed = responses.revealedHints[name, default: []].filter { $0 != next } + [next]
+      responses.revealedHints[name] = revealed
+    }
+    session.updateStudentResults { $0.recordHintUse(forExercise: name, count: revealed.count) }
+  }
+
+  private func isStillNeeded(_ hint: ExerciseHint) -> Bool {
+    guard let command = hint.endCondition else { return true }
+    return (try? session.runOnCopy([TrialCommand(machine: command.machine, script: command.script)]))?.first?.status
+      != 0
   }
 
   func exerciseName(in request: JSON) throws(LabError) -> String {

@@ -208,7 +208,8 @@ final class DashboardLesson {
       return [.int(Int64(command.line)), .string(script.printable)]
     }
     let exercises = lesson.document.checks.map { check -> JSON in
-      let hints = lesson.hints(ofExercise: check.name).prefix(responses.hintCounts[check.name] ?? 0)
+      let all = lesson.hints(ofExercise: check.name)
+      let hints = responses.revealedHints[check.name, default: []].filter(all.indices.contains).map { all[$0].text }
       return [
         "name": .string(check.name), "hints": .array(hints.map(lesson.tree(of:))),
         "unmetGoals": state.unmetGoalCounts[check.name].map { .int(Int64($0)) } ?? .null,

@@ -1,3 +1,5 @@
+import OSSupport
+import EmbeddedFiles
 import ClusterControl
 import EngineTypes
 import LabFiles
@@ -34,11 +36,15 @@ extension Lesson {
     question.kind == .prediction ? blocks.first { $0[0].line > question.line } : nil
   }
 
-  func hints(ofExercise name: String) -> [String] { document.hints.filter { $0.exercise == name }.map(\.text) }
+  func hints(ofExercise name: String) -> [ExerciseHint] { document.hints.filter { $0.exercise == name } }
 
   /// Returns the `url` of a picture that the lesson shows, or an `error`.
   func loadPicture(target: String) -> JSON {
     guard document.pictureTargets.contains(target) else { return ["error": "the lesson has no such picture"] }
+    // A copy of a built-in lesson keeps its diagram.
+    if let diagram = BuiltInLabs.diagram(named: target), sourceFolder.map({ Files.exists($0 + "/" + target) }) != true {
+      return ["url": .string("data:image/svg+xml;base64," + Base64.encode(diagram))]
+    }
     guard let sourceFolder else { return ["error": "open the lesson with `swarmlab dashboard FILE` to see it"] }
     do { return ["url": .string(try LabPicture(target: target, inFolder: sourceFolder).dataURL)] } catch {
       return ["error": .string(error.description)]

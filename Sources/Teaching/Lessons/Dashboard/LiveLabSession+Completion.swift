@@ -53,7 +53,7 @@ extension LiveLabSession {
   private func fetchObjectNames(ofKind kind: String, at location: CommandLocation) -> [String]? {
     let engine = location == .laptop ? backend.firstNodeNames.first.map(CommandLocation.node) ?? location : location
     func fetchList(path: String) -> [JSON] {
-      let answer = fetchJSON(path: path, at: engine)
+      let answer = backend.fetchJSON(path: path, at: engine)
       return answer.array ?? answer["Volumes"].array ?? []
     }
     return switch kind {

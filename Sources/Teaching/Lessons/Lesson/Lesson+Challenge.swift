@@ -36,6 +36,19 @@ extension Lesson {
     return .max
   }
 
+  /// What a challenge's set-up has broken, in Markdown.
+  package var story: String {
+    let start = firstDebriefLine
+    let prose = document.prose.filter { $0 > start }.map { document.source.lines[$0 - 1].text }
+    let lines = prose.filter { !["<details", "</details", "<summary"].contains(where: $0.hasPrefix) }
+    return lines.drop(while: \.isEmpty).reversed().drop(while: \.isEmpty).reversed().joined(separator: "\n")
+  }
+
+  /// The commands of the solutions, with their prompts.
+  package var repair: [String] {
+    document.checks.flatMap { document.solution(of: $0)?.commands ?? [] }.map { "\($0.machine.prompt) \($0.script)" }
+  }
+
   /// Returns the debrief of a challenge that has ended, for a terminal.
   package func debrief(of record: ChallengeRecord) -> String {
     let began = record.began ?? .zero
@@ -49,13 +62,9 @@ extension Lesson {
     if record.sentRequests > 0 {
       lines.append("Customers lost \(record.lostRequests) of \(record.sentRequests) requests.")
     }
-    let prose = document.prose.filter { $0 > firstDebriefLine }.map { document.source.lines[$0 - 1].text }
-    let story = prose.filter { !["<details", "</details", "<summary"].contains(where: $0.hasPrefix) }
-    lines += [""] + story.drop(while: \.isEmpty).reversed().drop(while: \.isEmpty).reversed()
-    lines += ["", "A repair:"]
-    lines += document.checks.flatMap { document.solution(of: $0)?.commands ?? [] }.map {
-      "  \($0.machine.prompt) \($0.script)"
-    }
+    lines +=
+      ["", story.replacing("````text\n", with: "").replacing("\n````", with: ""), "", "A repair:"]
+      + repair.map { "  " + $0 }
     if !record.commands.isEmpty { lines += ["", "Your commands:"] }
     lines += record.commands.map { "  \(clock($0.at))  \($0.machine): \($0.script)" }
     return lines.joined(separator: "\n").printable

@@ -1,3 +1,4 @@
+import EmbeddedFiles
 import ClusterControl
 import EngineTypes
 import LabFiles
@@ -26,6 +27,9 @@ extension LiveLabSession {
     guard let lesson, !lesson.document.causes.isEmpty, challenge?.isOpen != false else { return }
     if outcome == .gaveUp {
       updateStudentResults { for check in lesson.document.checks { $0.recordSolutionUse(forExercise: check.name) } }
+    }
+    if outcome == .solved, BuiltInLabs.incidentLevel(of: lesson.path) != nil, let seed = lesson.document.seed {
+      updateStudentResults { $0.solvedIncidentSeeds.append(seed) }
     }
     let now = backend.exactNow
     let counts = customersRequestCounts

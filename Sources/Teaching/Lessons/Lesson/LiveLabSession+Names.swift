@@ -19,7 +19,7 @@ extension LiveLabSession {
     where token.hasPrefix("SWMTKN-") && unifier.substitutingBoundIDs(token) == token {
       guard let role = joinTokenRole(of: token) else { continue }
       for node in backend.nodeNames {
-        guard let own = fetchJSON(path: "/swarm", at: .node(node))["JoinTokens"][role].string else { continue }
+        guard let own = backend.fetchJSON(path: "/swarm", at: .node(node))["JoinTokens"][role].string else { continue }
         _ = unifier.matches(expected: [token], actual: [own])
         break
       }

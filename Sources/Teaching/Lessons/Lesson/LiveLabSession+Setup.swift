@@ -67,6 +67,14 @@ extension LiveLabSession {
   }
 }
 
+extension LabFolder {
+  /// Whether the set-up of the lab's challenge was ended half-way. Its last command may have run in part.
+  package var hasInterruptedSetup: Bool {
+    guard let record = ChallengeRecord(lessonPath: lessonPath), record.isOpen, record.began == nil else { return false }
+    return !FileLock.isHeld(atPath: lessonLockPath)
+  }
+}
+
 extension LabCommandResult {
   /// The last line that a failed command printed before its exit status.
   var errorMessage: String { actual.dropLast().last { !$0.isEmpty } ?? actual.last ?? "" }

@@ -95,19 +95,6 @@ package final class LiveLabSession: LessonProgressStore {
 
   package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
-  /// Sends a GET request to a machine's engine. Returns `null` if no JSON response arrives within two seconds.
-  func fetchJSON(path: String, at location: CommandLocation) -> JSON {
-    guard let exchange = try? backend.startEngineRequest(EngineRequest("GET", path), at: location) else { return .null }
-    defer { exchange.close() }
-    var body: [UInt8] = []
-    while backend.scheduler.wait(atMost: .seconds(2), for: { exchange.hasBytes || exchange.end != nil }),
-      exchange.hasBytes
-    {
-      body += exchange.takeBytes()
-    }
-    return (try? JSON.parse(body)) ?? .null
-  }
-
   package func runOnCopy(_ commands: [TrialCommand]) throws(LabError) -> [TrialCommand.Outcome]? {
     guard backend.plan.real == nil else { return nil }
     let request: JSON = ["commands": .array(commands.map(\.json)), "nodes": .stringArray(backend.firstNodeNames)]

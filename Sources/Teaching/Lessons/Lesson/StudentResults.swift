@@ -44,6 +44,8 @@ package struct StudentResults: Equatable, Sendable {
   package var activeAt: Int64?
   /// The exercises of all lessons that the student has started.
   package var exercises: [ExerciseResult] = []
+  /// The seeds of the generated incidents that the student has solved, and does not get again.
+  package var solvedIncidentSeeds: [UInt64] = []
   /// The first answer to each prediction and quiz, in all lessons.
   package private(set) var answers: [StudentAnswer] = []
   /// Whether the student chose Korean rather than English; nil if the student has not chosen.
@@ -58,6 +60,11 @@ package struct StudentResults: Equatable, Sendable {
 
   /// The problems to show to both the student and the teacher.
   package var problems: [String] { notices + (isIncomplete ? [Self.lossNotice] : []) }
+
+  /// The names of the lessons whose exercises have all passed.
+  package var solvedLessons: [String] {
+    Set(exercises.map(\.lesson)).subtracting(exercises.filter { !$0.isPassed }.map(\.lesson)).sorted()
+  }
 
   package static func resultsFile(of folder: LabFolder) -> JSONFileWithBackup {
     JSONFileWithBackup(path: folder.absolutePath + ".results")
@@ -83,6 +90,7 @@ package struct StudentResults: Equatable, Sendable {
     }
     isIncomplete = stored["incomplete"] == true
     notices = stored["notices"].strings
+    solvedIncidentSeeds = stored["solvedIncidents"].strings.compactMap { UInt64($0) }
     lessonID = stored["lessonID"].string ?? ""
     lesson = stored["lesson"].string ?? ""
     section = stored["section"].string ?? ""
@@ -112,7 +120,10 @@ package struct StudentResults: Equatable, Sendable {
   }
 
   private var stored: JSON {
-    let own = [JSON.Field("incomplete", .bool(isIncomplete)), JSON.Field("notices", .stringArray(notices))]
+    let own = [
+      JSON.Field("incomplete", .bool(isIncomplete)), JSON.Field("notices", .stringArray(notices)),
+      JSON.Field("solvedIncidents", .stringArray(solvedIncidentSeeds.map(\.description))),
+    ]
     return .object((encode(answers: answers.map(\.storedJSON)).fields ?? []) + own)
   }
 

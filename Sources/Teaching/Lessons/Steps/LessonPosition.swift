@@ -101,7 +101,7 @@ extension LabCommand {
       return !Set(words.prefix(3)).isDisjoint(with: ["info", "inspect", "list", "logs", "ls", "ps", "services"])
     case "swarmlab": return words.dropFirst().first == "explain"
     case "curl": return !words.contains { $0.hasPrefix("-X") || $0 == "-d" || $0.hasPrefix("--data") }
-    default: return ["cat", "ls", "ping"].contains(words.first)
+    default: return ["cat", "ls", "monitor", "ping"].contains(words.first)
     }
   }
 

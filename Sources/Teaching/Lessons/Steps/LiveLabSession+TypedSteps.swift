@@ -51,7 +51,7 @@ extension LiveLabSession {
     let firstNode: CommandLocation? = backend.firstNodeNames.first.map(CommandLocation.node)
     let engine: CommandLocation = command.machine == .laptop ? firstNode ?? .laptop : command.machine
     for effect in ParsedStep(command.script).map(StepEffect.effects) ?? [] {
-      let response = fetchJSON(path: effect.path, at: engine)
+      let response = backend.fetchJSON(path: effect.path, at: engine)
       let error = response["message"].string?.lowercased()
       if response.isNull || error.map({ !$0.contains("not found") && !$0.contains("no such") }) == true { return nil }
       if !effect.isShown(response) { return true }

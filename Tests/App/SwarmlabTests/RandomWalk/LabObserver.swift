@@ -45,7 +45,7 @@ struct LabObserver {
     let responses = try JSON.parse(Files.read(folder.lessonPath))["responses"]
     var facts = Facts()
     for answer in responses["answers"].fields ?? [] { facts["response \(answer.key)"] = answer.value["text"].string }
-    facts["response hints"] = responses["hints"]["walk"].int.map(String.init)
+    facts["response hints"] = responses["hintIndices"]["walk"].array?.count.description
     facts["response challenge"] = responses["challenge"]["outcome"].string
     return facts
   }
