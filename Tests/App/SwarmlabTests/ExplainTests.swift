@@ -61,7 +61,9 @@ import Testing
       #expect(answer["problems"] == 1)
       #expect(answer["findings"][0]["kind"] == "unsatisfied-constraints")
       #expect(
-        answer["findings"][0]["remedies"][0]["steps"][0]["words"] == ["docker", "node", "update", "--label-add", "disk=ssd", "NODE"])
+        answer["findings"][0]["remedies"][0]["steps"][0]["words"] == [
+          "docker", "node", "update", "--label-add", "disk=ssd", "NODE",
+        ])
     }
     #expect(lines.suffix(2) == ["is a worker", "0"])
   }

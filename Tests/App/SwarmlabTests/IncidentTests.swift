@@ -81,6 +81,10 @@ import Testing
 
   @Test(arguments: [
     ("scaled-to-zero", "docker service scale -d shop_booking=3", "the next deployment undid your repair"),
+    (
+      "database-unpinned", "docker service update --constraint-add node.labels.storage==ssd shop_db",
+      "the next deployment undid your repair"
+    ),
     ("engine-stopped", "ssh worker1 systemctl start docker", "did not come back after a reboot: worker1"),
     (
       "volume-renamed", "curl -X PUT -d item=bicycle manager1:8088/orders/1001",

@@ -125,10 +125,10 @@ values:
 
   probe-updates: docker service inspect -f '{{.Spec.Name}} {{json .UpdateStatus}}' <services> | awk '/rollback|paused/ { print $1 }'
 
-  # If the deployment replaces no task, the first trial has tried the health checks and the placement already.
+  # If the deployment changes nothing, the first trial has tried the health checks and the placement already.
   deployment-trial: |-
     try: <try-copy>
-    [root@<manager> ~]# docker rm --force customers; tasks=$(docker service ps -q -f desired-state=running <services>)
+    [root@<manager> ~]# docker rm --force customers; specs=$(<spec-of> <services>)
     [root@<manager> ~]# said=$(<deploy> --prune 2>&1) || echo "$said" | tail -n 1
     else: <else-not-deployed>
     $ swarmlab clock advance 2m
@@ -136,7 +136,7 @@ values:
     else: <else-undone>
     [root@<manager> ~]# <probe-harm>
     else: <else-undone>
-    [root@<manager> ~]# [ "$tasks" = "$(docker service ps -q -f desired-state=running <services>)" ] || { <probe-hang>; <probe-homes>; }
+    [root@<manager> ~]# [ "$specs" = "$(<spec-of> <services>)" ] || { <probe-hang>; <probe-homes>; }
     else: <else-undone>
 
   before-reboot: |-
