@@ -155,6 +155,18 @@ import Testing
     #expect(plan.assumptions.contains("shop/api:2 declares what the lock has for shop/api:1"))
   }
 
+  @Test(arguments: [("return 204;", [String]()), ("return 204", ["setting:s_web"])])
+  func aNewConfigOfAGuessedProxyIsRead(directive: String, keys: [String]) throws {
+    let stack = """
+      services:
+        web: {image: example.com/infra/nginx, configs: [{source: site, target: /etc/nginx/conf.d/default.conf}]}
+      configs: {site: {name: first, file: first}}
+      """
+    let files = ["stack.yml": stack, "first": "server { return 200; }", "second": "server { \(directive) }"]
+    let result = try edit("first", "second", in: files, Self.nodes + ["--fault", "kill-task s_web"])
+    #expect(result.regressions.map(\.key) == keys)
+  }
+
   @Test func aBaselineOfAnEarlyComposeVersionCanBeRead() throws {
     let files = ["stack.yml": "version: '3'\nservices: {web: {image: nginx, ports: ['80:80'], volumes: ['/tmp:/tmp']}}"]
     #expect(try compare(files, with: files, Self.nodes + ["--fault", "kill-task s_web"]).regressions.isEmpty)

@@ -19,6 +19,7 @@ extension SettingJudge {
       let path = key.hasPrefix("/") ? key : (change.path.hasSuffix("Secrets") ? "/run/secrets/" : "/") + key
       return isRemoved && namesMissingFile(path, mayBeFolder: rule == .mount)
         ? "still names \(path), which it no longer gets" : nil
+    case .fileContent: return newErrorOfGuessedProxy.map { "may not start with its new \(key): \($0)" }
     case .readOnly:
       let holdsData = description.paths.contains(key)
       let hasNoScratchSpace =

@@ -1,3 +1,8 @@
+import SimServers
+import SimSockets
+import Shell
+import EngineTypes
+import Workloads
 import ImageCatalog
 import ServiceReading
 import Applications
@@ -58,6 +63,7 @@ extension SettingJudge {
     {
       return deciding("accepts the login in its new \(variable), although its data keeps the old password")
     }
+    if let error = newErrorOfGuessedProxy { return deciding("starts with its new \(key), despite `\(error)`") }
     let known = NamedAddress.all(in: configText(oldName))
     for call in NamedAddress.all(in: configText(newName))
     where otherHostNames.contains(call.host) {
@@ -67,6 +73,27 @@ extension SettingJudge {
       return ask("\(call.host) listens on port \(port), which \(name) now calls")
     }
     return .minor
+  }
+
+  /// Why the proxy that a namesake is taken for would refuse the new file, unlike the old one. In the copy, a guess stops
+  /// no task.
+  var newErrorOfGuessedProxy: String? {
+    let errors = [change.old, change.new].map { errorOfGuessedProxy(with: configText($0?.raw ?? "")) }
+    return errors[0] == nil ? errors[1] : nil
+  }
+
+  private func errorOfGuessedProxy(with text: String) -> String? {
+    guard !text.isEmpty, let reference = try? ImageReference(container.image),
+      let profile = ImageCatalog.profile(for: reference), profile.match == .namesake
+    else { return nil }
+    let original = ImagePersonaLibrary().persona(named: profile.name, tag: reference.tag)
+    let files = original.initialFileTree()
+    let folder = FileTree.parentDirectory(of: key)
+    let environment = ProgramEnvironment(
+      hostname: name, addresses: [], arguments: container.command + container.args, environment: container.env,
+      read: { $0 == key ? Array(text.utf8) : try? files.read($0) },
+      list: { $0 == folder ? [String(key.dropFirst(folder.count + 1))] : try? files.listDirectory($0) })
+    return original.proxyKind?.parseConfig(in: environment, assumesValidClients: true)?.error?.trimmed()
   }
 
   func judgeFilePermission() -> Outcome {
