@@ -37,10 +37,10 @@ extension ImageCatalog {
       .entrypoint("./vipservice-linux-amd64", "-profile=test"), .program("vipservice-linux-amd64"),
       .starts(printing: "Starting vipservice...", logging: "Starting HTTP service at 6868"),
       .stops(with: 2, after: .zero), .serves(.vips, on: 6868)),
-    // The API of the lab's own incidents. It is no real image.
+    // The API of the lab's own incidents. It is no real image. Teachers' recipes may start it as they would start httpd.
     Record(
       "swarmlab/incident-shop", .layers(on: .alpine, ["shop": 9_400_000]), .ports(80), .command("shop"),
-      .program("shop"),
+      .program("shop", "httpd-foreground"),
       .manyWriters, .starts(printing: "listening on port 80"), .serves(.shop, on: 80)),
     springBoot("eriklupander/quotes-service", port: 8080, .serves(.quotes, on: 8080)),
     springBoot("phantasmicmeans/eureka_server", port: 8761, .serves(.eureka, on: 8761)),
