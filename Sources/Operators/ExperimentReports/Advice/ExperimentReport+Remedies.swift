@@ -1,9 +1,9 @@
-import ServiceReading
 import Applications
 import Causes
 import ExperimentPlanning
 import ImageCatalog
 import Scenarios
+import ServiceReading
 import SimBase
 import World
 
@@ -45,12 +45,36 @@ extension ExperimentReport {
 
   private mutating func runTrials(_ batch: [(causeIndex: Int, setup: RemedyTrial.Setup)], with simulate: PlanSimulator)
   {
+    tryTogether(batch.filter { $0.setup.changed.scenarios.first?.event == .reboot }, with: simulate)
+    let batch = batch.filter { causes[$0.causeIndex].trial == nil }
     var results = simulate(batch.flatMap(\.setup.seededPlans))[...]
     for (index, setup) in batch {
       let trial = RemedyTrial(setup, results: results.prefix(setup.runs.count).flatMap { $0 })
       results = results.dropFirst(setup.runs.count)
       causes[index].trial = trial
       if trial.hasFailed { causes[index].finding.remedy = Remedy().advising(trial.text) }
+    }
+  }
+
+  /// Tries one kind of remedy on several services in one run, since a rolling reboot is long and meets them all. A remedy
+  /// that does not help there is left for a trial of its own.
+  private mutating func tryTogether(
+    _ batch: [(causeIndex: Int, setup: RemedyTrial.Setup)], with simulate: PlanSimulator
+  ) {
+    guard let (firstIndex, first) = batch.first else { return }
+    let seeds = first.runs.map(\.seed)
+    let alike = batch.filter { index, setup in
+      causes[index].sectionIndex == causes[firstIndex].sectionIndex && setup.finding.kind == first.finding.kind
+        && Set(setup.runs.map(\.seed)) == Set(seeds)
+    }
+    guard alike.count > 1,
+      let plan = try? first.original.applyingRemedies(
+        of: alike.map(\.setup.finding), scenarios: first.changed.scenarios)
+    else { return }
+    let results = simulate(seeds.map { SeededPlan(plan, seed: $0) }).flatMap(\.self)
+    for (index, setup) in alike {
+      let trial = RemedyTrial(setup, results: results)
+      if trial.hasHelped { causes[index].trial = trial }
     }
   }
 
