@@ -1,7 +1,7 @@
-import LabStore
 import DockerCLI
 import EngineTransport
 import EngineTypes
+import LabStore
 import OSSupport
 import SimBase
 

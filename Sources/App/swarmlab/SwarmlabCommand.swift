@@ -1,7 +1,7 @@
-import ExperimentBackends
 import ArgumentParser
 import ClusterControl
 import Dockerd
+import ExperimentBackends
 import Lessons
 import LiveBackend
 import OSSupport

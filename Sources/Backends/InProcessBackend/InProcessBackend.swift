@@ -1,9 +1,9 @@
-import Harm
 import ClusterControl
 import Engine
 import EngineTransport
 import EngineTypes
 import GuestCLI
+import Harm
 import Invariants
 import LabFiles
 import Personas

@@ -1,5 +1,5 @@
-import Harm
 import EngineTypes
+import Harm
 import OSSupport
 import SimBase
 import SimKernel

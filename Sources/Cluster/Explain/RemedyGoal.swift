@@ -1,7 +1,7 @@
-import ServiceReading
 import Causes
 import Diagnosis
 import Raft
+import ServiceReading
 import SimBase
 import SimKernel
 import SwarmManager

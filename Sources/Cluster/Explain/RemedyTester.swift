@@ -1,7 +1,7 @@
-import Harm
 import Causes
 import Diagnosis
 import EngineTypes
+import Harm
 import SimBase
 import SimKernel
 import Simulation

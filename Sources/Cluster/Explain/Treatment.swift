@@ -1,7 +1,7 @@
-import Harm
 import Causes
 import Diagnosis
 import EngineTypes
+import Harm
 import SimBase
 
 /// What to do about some findings, and what came of trying it.

@@ -1,5 +1,5 @@
-import EngineTypes
 import EngineAPI
+import EngineTypes
 import ServiceReading
 import SimBase
 import SwarmModel

@@ -1,5 +1,5 @@
-import World
 import SimBase
+import World
 
 /// One thing that a swarm's users lose. It says nothing of the cause.
 package struct Loss: Sendable, Hashable, Archivable {

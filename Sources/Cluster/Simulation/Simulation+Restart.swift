@@ -1,5 +1,5 @@
-import SimKernel
 import SimBase
+import SimKernel
 import World
 
 extension Simulation {

@@ -1,5 +1,5 @@
-import Shell
 import EngineTypes
+import Shell
 import SimBase
 import SimServers
 import Workloads

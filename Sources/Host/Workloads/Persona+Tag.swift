@@ -1,5 +1,5 @@
-import ImageCatalog
 import EngineTypes
+import ImageCatalog
 import SimBase
 import SimServers
 

@@ -1,6 +1,6 @@
-import ServiceReading
 import EngineTypes
 import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmModel
 import Workloads

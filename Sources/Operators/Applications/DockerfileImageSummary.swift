@@ -1,7 +1,7 @@
-import ServiceReading
 import Builder
 import DockerCLI
 import EngineTypes
+import ServiceReading
 import SimBase
 import Workloads
 

@@ -1,13 +1,12 @@
 import EngineTypes
-import SwarmModel
-import ServiceReading
-import EngineTypes
 import ImageCatalog
 import Personas
+import ServiceReading
 import Shell
 import SimBase
 import SimServers
 import SimSockets
+import SwarmModel
 import Workloads
 
 /// The routes of a reverse proxy, from its configuration files and from the labels and variables of other services.

@@ -1,6 +1,6 @@
-import ImageCatalog
 import Capture
 import EngineTypes
+import ImageCatalog
 import Personas
 import SimBase
 import Workloads

@@ -1,5 +1,5 @@
-import ServiceReading
 import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmModel
 

@@ -1,5 +1,5 @@
-import ServiceReading
 import ImageCatalog
+import ServiceReading
 import SimBase
 
 /// What an experiment assumes about one service, such as which services it depends on and which data it must keep.

@@ -1,7 +1,7 @@
-import ServiceReading
 import Capture
 import DockerCLI
 import EngineTypes
+import ServiceReading
 import SimBase
 import SwarmModel
 

@@ -1,4 +1,3 @@
-import ServiceReading
 import Applications
 import EngineTypes
 import ExperimentPlanning
@@ -6,6 +5,7 @@ import ImageCatalog
 import LabFiles
 import OSSupport
 import Scenarios
+import ServiceReading
 import SimBase
 
 /// Writes the output of `experiment --describe`. It is an experiment file in which a comment explains each inferred

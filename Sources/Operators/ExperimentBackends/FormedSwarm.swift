@@ -1,5 +1,5 @@
-import InProcessBackend
 import ExperimentPlanning
+import InProcessBackend
 import NIOConcurrencyHelpers
 import Personas
 import Scenarios

@@ -1,10 +1,10 @@
-import InProcessBackend
-import Harm
 import Causes
 import Engine
 import EngineTypes
 import ExperimentPlanning
 import Explain
+import Harm
+import InProcessBackend
 import Scenarios
 import SimBase
 import SimKernel

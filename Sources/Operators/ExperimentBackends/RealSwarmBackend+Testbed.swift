@@ -1,9 +1,9 @@
-import RealSwarmBackend
-import Harm
 import Causes
 import EngineTypes
 import ExperimentPlanning
+import Harm
 import OSSupport
+import RealSwarmBackend
 import Scenarios
 import SimBase
 import SimKernel

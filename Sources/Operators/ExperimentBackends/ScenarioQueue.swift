@@ -1,6 +1,6 @@
-import InProcessBackend
 import Applications
 import ExperimentPlanning
+import InProcessBackend
 import NIOConcurrencyHelpers
 import Scenarios
 import SimBase

@@ -1,7 +1,7 @@
-import SimBase
 import EngineTypes
 import HTTP
 import PortProxy
+import SimBase
 
 extension LabServer {
   /// The destination of a request's outputs: a client's connection or a receiver in this process.

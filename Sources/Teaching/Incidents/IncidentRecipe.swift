@@ -1,5 +1,5 @@
-import EmbeddedFiles
 import Causes
+import EmbeddedFiles
 import LabFiles
 import SimBase
 import YAML

@@ -1,9 +1,9 @@
-import Harm
 import ClusterControl
 import EngineTransport
 import EngineTypes
 import ExperimentPlanning
 import Foundation
+import Harm
 import LabFiles
 import OSSupport
 import SimBase

@@ -1,7 +1,7 @@
-import ExperimentBackends
 import ArgumentParser
 import Capture
 import EngineTypes
+import ExperimentBackends
 import InProcessBackend
 import SimBase
 import SimKernel

@@ -1,6 +1,6 @@
+import EngineTypes
 import ExperimentBackends
 import Harm
-import EngineTypes
 import SimBase
 import SimKernel
 import Simulation

@@ -1,8 +1,8 @@
-import ExperimentBackends
 import ArgumentParser
 import Capture
 import DockerCLI
 import EngineTypes
+import ExperimentBackends
 import InProcessBackend
 import SimBase
 import Testing

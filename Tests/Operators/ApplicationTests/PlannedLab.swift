@@ -1,9 +1,9 @@
-import Scenarios
 import ArgumentParser
 import Engine
 import ExperimentBackends
 import InProcessBackend
 import Personas
+import Scenarios
 import SimBase
 import SimKernel
 import Simulation

@@ -1,6 +1,6 @@
-import Harm
 import ArgumentParser
 import EngineTypes
+import Harm
 import SimBase
 import Testing
 

@@ -1,6 +1,6 @@
-import ExperimentBackends
 import ArgumentParser
 import Causes
+import ExperimentBackends
 import InProcessBackend
 import SimBase
 

@@ -1,9 +1,9 @@
-import ExperimentBackends
 import ArgumentParser
 import Capture
 import Causes
 import DockerCLI
 import EngineTypes
+import ExperimentBackends
 import InProcessBackend
 import SimBase
 import Testing

@@ -1,7 +1,7 @@
-import ExperimentBackends
 import Applications
 import Capture
 import EngineTypes
+import ExperimentBackends
 import ExperimentPlanning
 import InProcessBackend
 import LabFiles

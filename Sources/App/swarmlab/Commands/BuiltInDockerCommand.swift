@@ -1,7 +1,7 @@
 import ArgumentParser
 import ClusterControl
-import LabClient
 import DockerMachineCLI
+import LabClient
 import LabStore
 import OSSupport
 

@@ -1,11 +1,11 @@
-import LabFiles
-import LabClient
 import Applications
 import ArgumentParser
 import Capture
 import Causes
 import ExperimentPlanning
 import Incidents
+import LabClient
+import LabFiles
 import Lessons
 import OSSupport
 import SimBase

@@ -1,6 +1,6 @@
-import LabClient
 import ArgumentParser
 import EmbeddedFiles
+import LabClient
 import LabStore
 import Lessons
 import OSSupport

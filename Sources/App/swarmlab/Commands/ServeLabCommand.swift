@@ -1,6 +1,6 @@
-import ExperimentBackends
 import ArgumentParser
 import ClusterControl
+import ExperimentBackends
 import LabClient
 import LabServer
 import LabStore

@@ -1,7 +1,7 @@
-import ExperimentBackends
 import Applications
 import ArgumentParser
 import ClusterControl
+import ExperimentBackends
 import ExperimentPlanning
 import InProcessBackend
 import LabFiles

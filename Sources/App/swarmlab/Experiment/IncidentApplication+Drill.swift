@@ -1,6 +1,6 @@
-import Incidents
 import Applications
 import ExperimentPlanning
+import Incidents
 import LabFiles
 import OSSupport
 import SimBase

@@ -1,10 +1,10 @@
-import ExperimentBackends
 import Applications
 import ArgumentParser
 import ClusterControl
 import EngineTransport
 import EngineTypes
 import Experiment
+import ExperimentBackends
 import ExperimentPlanning
 import InProcessBackend
 import LabClient

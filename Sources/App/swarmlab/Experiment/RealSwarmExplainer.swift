@@ -1,10 +1,10 @@
-import ExperimentBackends
 import Applications
 import Capture
 import ClusterControl
 import Diagnosis
 import EngineTransport
 import EngineTypes
+import ExperimentBackends
 import ExperimentPlanning
 import Explain
 import InProcessBackend

@@ -1,9 +1,9 @@
-import ExperimentBackends
 import Applications
 import ArgumentParser
 import ClusterControl
 import EngineTypes
 import Experiment
+import ExperimentBackends
 import ExperimentPlanning
 import InProcessBackend
 import LabFiles

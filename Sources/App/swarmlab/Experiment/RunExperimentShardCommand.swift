@@ -1,9 +1,9 @@
-import Experiment
-import ExperimentBackends
 import Applications
 import ArgumentParser
 import Causes
 import EngineTypes
+import Experiment
+import ExperimentBackends
 import ExperimentPlanning
 import InProcessBackend
 import OSSupport

@@ -1,7 +1,7 @@
-import ExperimentBackends
 import Engine
 import EngineTypes
 import Experiment
+import ExperimentBackends
 import ExperimentPlanning
 import LabClient
 import LabStore

@@ -1,6 +1,6 @@
-import EngineTypes
 import ArgumentParser
 import DockerCLI
+import EngineTypes
 import Harm
 import OSSupport
 import SimBase

@@ -1,5 +1,5 @@
-import SimBase
 import Engine
+import SimBase
 
 /// The commands that were entered at an interactive prompt, for `history` and for references such as `!!`.
 ///

@@ -1,7 +1,7 @@
-import ServiceReading
 import EngineAPI
 import EngineTypes
 import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmModel
 

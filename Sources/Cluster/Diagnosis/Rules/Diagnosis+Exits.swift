@@ -1,6 +1,6 @@
-import ServiceReading
 import Causes
 import EngineTypes
+import ServiceReading
 import SimBase
 import SwarmModel
 

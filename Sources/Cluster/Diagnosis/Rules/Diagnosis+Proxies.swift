@@ -1,7 +1,7 @@
-import ServiceReading
 import Causes
 import EngineTypes
 import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmModel
 

@@ -1,5 +1,5 @@
-import ServiceReading
 import Causes
+import ServiceReading
 import SimBase
 import SwarmModel
 

@@ -1,6 +1,6 @@
-import ServiceReading
-import ImageCatalog
 import Causes
+import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmModel
 

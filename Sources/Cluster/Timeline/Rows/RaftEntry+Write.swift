@@ -1,9 +1,9 @@
-import SwarmNode
 import EngineTypes
 import Raft
 import SimBase
 import SwarmManager
 import SwarmModel
+import SwarmNode
 import SwarmStore
 
 extension RaftEntry<ManagerLogEntry> {

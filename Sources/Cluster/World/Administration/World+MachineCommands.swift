@@ -1,9 +1,9 @@
-import EngineAPI
-import SimKernel
 import Engine
+import EngineAPI
 import EngineTypes
 import Shell
 import SimBase
+import SimKernel
 import SwarmNode
 
 /// Runs `dmesg`, `timedatectl` and `hostnamectl`, which describe a machine apart from its engine.

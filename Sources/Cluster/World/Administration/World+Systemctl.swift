@@ -1,5 +1,5 @@
-import Shell
 import Engine
+import Shell
 import SimBase
 import SimKernel
 import SwarmNode

@@ -1,6 +1,6 @@
+import Shell
 import SimBase
 import SimSockets
-import Shell
 
 /// Simulates `ip`, `ifconfig` and `route` inside a container.
 ///

@@ -1,5 +1,5 @@
-import ServiceReading
 import DockerCLI
+import ServiceReading
 import SimBase
 
 /// Decides what a capture keeps of a command or a health check: well-known words, the names of long flags, and the

@@ -1,6 +1,6 @@
-import ServiceReading
 import DockerCLI
 import EngineTypes
+import ServiceReading
 import SimBase
 
 /// Decides what a capture keeps of the values of labels.

@@ -1,6 +1,6 @@
-import ServiceReading
 import DockerCLI
 import EngineTypes
+import ServiceReading
 import SimBase
 
 /// Finds the addresses of a swarm's own services in a text. The result is built only of well-known schemes and paths,

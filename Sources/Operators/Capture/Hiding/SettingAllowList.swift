@@ -1,6 +1,6 @@
-import ServiceReading
 import DockerCLI
 import ImageCatalog
+import ServiceReading
 import SimBase
 
 /// Decides what a capture keeps of the value of a variable, flag or label.

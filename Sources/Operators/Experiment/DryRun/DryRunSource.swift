@@ -1,9 +1,9 @@
-import Harm
 import Applications
 import Capture
 import EngineTransport
 import EngineTypes
 import ExperimentPlanning
+import Harm
 import OSSupport
 import SimBase
 import SimKernel

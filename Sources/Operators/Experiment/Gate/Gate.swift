@@ -1,8 +1,8 @@
-import OSSupport
 import Applications
 import DockerCLI
 import ExperimentPlanning
 import ExperimentReports
+import OSSupport
 import Scenarios
 import SimBase
 

@@ -1,5 +1,5 @@
-import DockerCLI
 import Applications
+import DockerCLI
 import OSSupport
 import ServiceReading
 import SimBase

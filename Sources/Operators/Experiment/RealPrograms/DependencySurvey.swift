@@ -1,8 +1,8 @@
-import Harm
 import Applications
 import ClusterControl
 import EngineTypes
 import ExperimentPlanning
+import Harm
 import Scenarios
 import SimBase
 import SimKernel

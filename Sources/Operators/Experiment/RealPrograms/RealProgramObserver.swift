@@ -1,7 +1,7 @@
-import Harm
 import Applications
 import EngineTypes
 import ExperimentPlanning
+import Harm
 import SimBase
 import SwarmModel
 

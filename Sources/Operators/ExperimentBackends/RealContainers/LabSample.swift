@@ -1,10 +1,10 @@
-import Harm
 import Causes
 import ClusterControl
 import Engine
 import EngineTypes
 import Experiment
 import ExperimentPlanning
+import Harm
 import InProcessBackend
 import LabStore
 import SimBase

@@ -1,5 +1,3 @@
-import LiveBackend
-import Harm
 import Applications
 import Causes
 import ClusterControl
@@ -8,8 +6,10 @@ import EngineTransport
 import EngineTypes
 import Experiment
 import ExperimentPlanning
+import Harm
 import LabClient
 import LabStore
+import LiveBackend
 import OSSupport
 import Scenarios
 import Shell

@@ -1,9 +1,9 @@
-import Harm
 import Applications
 import Causes
 import ClusterControl
 import EngineTransport
 import EngineTypes
+import Harm
 import OSSupport
 import SimBase
 import SimKernel

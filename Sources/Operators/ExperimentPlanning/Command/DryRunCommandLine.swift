@@ -1,8 +1,8 @@
-import Capture
-import ServiceReading
 import Applications
+import Capture
 import DockerCLI
 import OSSupport
+import ServiceReading
 import SimBase
 import Timeline
 import World

@@ -1,7 +1,7 @@
-import ServiceReading
 import Applications
 import Causes
 import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmModel
 

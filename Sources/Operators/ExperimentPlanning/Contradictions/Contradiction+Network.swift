@@ -1,6 +1,6 @@
-import ServiceReading
 import Applications
 import Causes
+import ServiceReading
 import SimBase
 import SwarmModel
 import YAML

@@ -1,8 +1,8 @@
-import Workloads
 import Applications
 import ImageCatalog
 import SimBase
 import SwarmModel
+import Workloads
 
 /// Which services may meet a fault differently in the two versions. For all others, a different result is due to chance.
 extension StackPair {

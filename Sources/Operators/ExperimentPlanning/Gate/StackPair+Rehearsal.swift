@@ -1,4 +1,3 @@
-import SwarmManager
 import Applications
 import DockerCLI
 import EngineTypes
@@ -7,6 +6,7 @@ import Personas
 import ServiceReading
 import SimBase
 import SimServers
+import SwarmManager
 import SwarmModel
 import YAML
 

@@ -1,9 +1,9 @@
-import SwarmManager
 import Applications
 import EngineTypes
 import ImageCatalog
 import ServiceReading
 import SimBase
+import SwarmManager
 import SwarmModel
 
 /// What a plan takes as given, in place of its own guesses.

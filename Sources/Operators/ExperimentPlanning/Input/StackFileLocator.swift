@@ -1,6 +1,6 @@
-import EngineTypes
-import DockerCLI
 import Applications
+import DockerCLI
+import EngineTypes
 import SimBase
 import YAML
 

@@ -1,13 +1,12 @@
-import SimServers
-import EngineTypes
-import Crypto
 import Applications
 import ClusterControl
+import Crypto
 import EngineTypes
 import OSSupport
 import Shell
 import SimBase
 import SimKernel
+import SimServers
 
 extension ExperimentPlan {
   /// Restores the captured swarm on a newly formed swarm of this plan's nodes. Returns a line for each difference.

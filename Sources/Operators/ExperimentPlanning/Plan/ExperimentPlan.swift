@@ -1,4 +1,3 @@
-import Workloads
 import Applications
 import Causes
 import DockerCLI
@@ -7,6 +6,7 @@ import ImageCatalog
 import Personas
 import SimBase
 import SwarmModel
+import Workloads
 import World
 
 /// An experiment that is ready to run. Its stacks have been parsed and analysed, and the nodes and other resources that

@@ -1,10 +1,10 @@
-import Harm
 import Applications
 import Capture
 import ClusterControl
 import DockerCLI
 import Engine
 import EngineTypes
+import Harm
 import ImageCatalog
 import OSSupport
 import Shell

@@ -1,7 +1,7 @@
+import Applications
 import Causes
 import DockerCLI
 import EngineTypes
-import Applications
 import ExperimentPlanning
 import SimBase
 import YAML

@@ -1,5 +1,5 @@
-import Harm
 import Applications
+import Harm
 import OSSupport
 import Scenarios
 import SimBase

@@ -1,8 +1,8 @@
-import Harm
 import Applications
 import Causes
 import ClusterControl
 import EngineTypes
+import Harm
 import Scenarios
 import SimBase
 import Timeline

@@ -1,10 +1,10 @@
-import SwarmManager
 import Applications
 import ExperimentPlanning
 import Harm
 import ImageCatalog
 import Scenarios
 import SimBase
+import SwarmManager
 import SwarmModel
 
 /// Whether deploying the new version over the old one does harm.

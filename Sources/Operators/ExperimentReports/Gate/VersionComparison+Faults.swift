@@ -1,4 +1,3 @@
-import World
 import Applications
 import Causes
 import ExperimentPlanning
@@ -8,6 +7,7 @@ import Scenarios
 import ServiceReading
 import SimBase
 import SwarmModel
+import World
 
 /// Whether the new version loses more under faults than the old one.
 extension VersionComparison {

@@ -1,7 +1,7 @@
-import Harm
 import Applications
 import Causes
 import ExperimentPlanning
+import Harm
 import Scenarios
 import SimBase
 import World

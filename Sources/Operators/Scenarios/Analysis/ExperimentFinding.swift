@@ -1,7 +1,7 @@
-import Harm
 import Applications
 import Causes
 import ExperimentPlanning
+import Harm
 import SimBase
 
 /// Something that one run of an experiment revealed: the cause of an outage or of data loss, or a harmless observation.

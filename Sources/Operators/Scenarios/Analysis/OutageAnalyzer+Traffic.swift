@@ -1,10 +1,10 @@
-import ServiceReading
-import Harm
 import Applications
 import Causes
 import EngineTypes
 import ExperimentPlanning
+import Harm
 import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmModel
 import World

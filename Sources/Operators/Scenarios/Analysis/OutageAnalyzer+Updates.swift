@@ -1,9 +1,9 @@
-import ServiceReading
-import Harm
 import Applications
 import Causes
 import ExperimentPlanning
+import Harm
 import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmManager
 import SwarmModel

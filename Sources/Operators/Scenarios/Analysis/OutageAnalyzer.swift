@@ -1,7 +1,7 @@
-import Harm
 import Applications
 import Causes
 import ExperimentPlanning
+import Harm
 import SimBase
 import SwarmModel
 import World

@@ -1,7 +1,7 @@
-import ImageCatalog
 import Applications
 import ExperimentPlanning
 import Harm
+import ImageCatalog
 import ServiceReading
 import SimBase
 import SimKernel

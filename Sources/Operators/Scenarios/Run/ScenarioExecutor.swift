@@ -1,12 +1,12 @@
-import ServiceReading
-import Harm
 import Applications
 import ClusterControl
 import Engine
 import EngineTypes
 import ExperimentPlanning
+import Harm
 import ImageCatalog
 import LabFiles
+import ServiceReading
 import SimBase
 import SimKernel
 import World

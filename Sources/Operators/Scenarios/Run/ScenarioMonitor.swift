@@ -1,7 +1,7 @@
-import Harm
 import Applications
 import ClusterControl
 import ExperimentPlanning
+import Harm
 import SimBase
 import SimKernel
 import World

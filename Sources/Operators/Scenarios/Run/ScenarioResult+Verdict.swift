@@ -1,10 +1,10 @@
-import World
 import Applications
 import Causes
 import ExperimentPlanning
 import Harm
 import ImageCatalog
 import SimBase
+import World
 
 extension ScenarioResult {
   /// What the run has made worse, the worst first.

@@ -1,6 +1,6 @@
-import Harm
 import Causes
 import ExperimentPlanning
+import Harm
 import SimBase
 import World
 

@@ -1,9 +1,9 @@
-import Harm
 import Applications
 import Causes
 import ClusterControl
 import EngineTypes
 import ExperimentPlanning
+import Harm
 import Shell
 import SimBase
 import SimKernel

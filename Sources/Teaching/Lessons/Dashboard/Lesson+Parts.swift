@@ -1,8 +1,8 @@
-import OSSupport
-import EmbeddedFiles
 import ClusterControl
+import EmbeddedFiles
 import EngineTypes
 import LabFiles
+import OSSupport
 import SimBase
 
 /// A lesson as the dashboard shows it. Each clickable part is identified by its first line number.

@@ -1,5 +1,5 @@
-import EmbeddedFiles
 import ClusterControl
+import EmbeddedFiles
 import EngineTypes
 import LabFiles
 import LabStore

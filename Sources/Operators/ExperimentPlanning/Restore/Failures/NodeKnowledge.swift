@@ -1,9 +1,9 @@
-import ServiceReading
 import Applications
 import Capture
 import Causes
 import Engine
 import EngineTypes
+import ServiceReading
 import Shell
 import SimBase
 import SwarmModel

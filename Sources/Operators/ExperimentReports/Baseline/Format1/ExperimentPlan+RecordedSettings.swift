@@ -1,9 +1,9 @@
-import ServiceReading
 import Applications
 import Crypto
 import ExperimentPlanning
 import ImageCatalog
 import LabFiles
+import ServiceReading
 import SimBase
 import SwarmModel
 import World

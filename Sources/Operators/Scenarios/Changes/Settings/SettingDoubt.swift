@@ -1,8 +1,8 @@
-import ServiceReading
 import Applications
 import EngineAPI
 import EngineTypes
 import ExperimentPlanning
+import ServiceReading
 import SimBase
 import SwarmManager
 import SwarmModel

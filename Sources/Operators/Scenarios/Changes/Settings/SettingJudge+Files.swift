@@ -1,13 +1,13 @@
-import SimServers
-import SimSockets
-import Shell
+import Applications
 import EngineTypes
-import Workloads
 import ImageCatalog
 import ServiceReading
-import Applications
+import Shell
 import SimBase
+import SimServers
+import SimSockets
 import SwarmModel
+import Workloads
 
 /// The rules for mounts, secrets and configs. The plan does not know the files of an image.
 extension SettingJudge {

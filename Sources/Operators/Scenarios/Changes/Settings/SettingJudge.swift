@@ -1,9 +1,9 @@
-import ServiceReading
 import Applications
 import Capture
 import EngineTypes
 import ImageCatalog
 import OSSupport
+import ServiceReading
 import SimBase
 import SwarmModel
 
