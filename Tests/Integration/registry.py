@@ -141,7 +141,8 @@ def check_private_images(address):
     swarmlab(*experiment, *locked, status=1)
     check_lab(f"{address}/shop/api:1", locked)
     write_stack(f"{address}/shop/api:2")
-    expect("is stale", swarmlab(*experiment, *locked))
+    # A new tag is assumed to have the slow health check of the locked one.
+    expect("is stale", swarmlab(*experiment, *locked, status=1))
     swarmlab(*lock, "--check", status=1)
     swarmlab(*lock)
     expect("without its data", swarmlab(*experiment, *locked, status=1))

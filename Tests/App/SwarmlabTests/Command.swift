@@ -16,7 +16,8 @@ final class Command {
   }
 
   init() throws {
-    home = "/tmp/slv\(ProcessInfo.processInfo.processIdentifier)-\(UInt16.random(in: 0 ... .max))"
+    // Short enough for the paths of sockets, and long enough that no two tests draw the same name.
+    home = "/tmp/slv" + String(UInt64.random(in: 0..<1 << 56), radix: 36)
     try FileManager.default.createDirectory(atPath: home + "/run", withIntermediateDirectories: true)
   }
 
