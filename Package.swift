@@ -22,6 +22,10 @@ let standard: [SwiftSetting] =
 /// For the modules that buy the most speed per second of build time: these are optimised in the quick build too.
 let alwaysOptimised: [SwiftSetting] = standard + [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
+/// The same for modules with generic types, which the other optimised modules can then specialise.
+let alwaysSpecialised: [SwiftSetting] =
+  alwaysOptimised + [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .debug))]
+
 /// The quick build writes no index, but SwiftPM needs one of the test modules.
 let indexing: [SwiftSetting] =
   testBuild.map { [.unsafeFlags(["-index-store-path", $0 + "/index/store", "-index-ignore-system-modules"])] } ?? []
@@ -64,11 +68,11 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
   ],
   targets: [
-    module("Core", "SimBase", settings: alwaysOptimised),
+    module("Core", "SimBase", settings: alwaysSpecialised),
     module("Core", "Archives", ["SimBase"], settings: alwaysOptimised),
     module("Core", "Crypto", ["SimBase"], settings: alwaysOptimised),
     module("Core", "GoTemplate", ["SimBase"]),
-    module("Core", "SimKernel", ["SimBase"], settings: alwaysOptimised),
+    module("Core", "SimKernel", ["SimBase"], settings: alwaysSpecialised),
     module("Core", "YAML", ["SimBase"]),
     module("Core", "EngineTypes", ["Crypto"], settings: alwaysOptimised),
     module("Core", "JQ", ["EngineTypes"]),
@@ -84,7 +88,7 @@ let package = Package(
     module("Host", "Dataplane", ["Engine", "SimKernel"]),
     module("Host", "Personas", ["Engine", "YAML"]),
 
-    module("Swarm", "Raft", ["SimBase"]),
+    module("Swarm", "Raft", ["SimBase"], settings: alwaysSpecialised),
     module("Swarm", "SwarmModel", ["EngineTypes", "GoTemplate"]),
     module("Swarm", "SwarmStore", ["SwarmModel"]),
     module("Swarm", "SwarmManager", ["Addresses", "SwarmStore"]),
@@ -93,7 +97,7 @@ let package = Package(
     module("Swarm", "ServiceReading", ["ImageCatalog", "SwarmModel"]),
 
     module("Cluster", "Builder", ["Archives", "Workloads"]),
-    module("Cluster", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"]),
+    module("Cluster", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"], settings: alwaysOptimised),
     module("Cluster", "EngineAPI", ["Builder", "SwarmNode"]),
     module("Cluster", "World", ["Dataplane", "EngineAPI"]),
     module("Cluster", "Invariants", ["World"]),

@@ -34,7 +34,8 @@ final class JQEvaluator {
     self.furtherInputs = furtherInputs
   }
 
-  func evaluate(_ expression: JQExpression, on input: JQItem, in scope: JQScope, emit: Emit) throws {
+  /// `dynamic` keeps the optimiser from compiling this function anew for each closure, which takes it minutes.
+  dynamic func evaluate(_ expression: JQExpression, on input: JQItem, in scope: JQScope, emit: Emit) throws {
     try budget.charge(units: JQBudget.unitsPerStep)
     depth += 1
     defer { depth -= 1 }
