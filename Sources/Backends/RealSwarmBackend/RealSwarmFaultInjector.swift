@@ -107,6 +107,18 @@ final class RealSwarmFaultInjector {
           inject: fillingPlaceholders(in: commands.inject), undo: fillingPlaceholders(in: commands.undo))
       ]
     }
+    /// Returns the commands for each node of one side and each of the other, in both directions.
+    func linkCommands(_ some: [HostID], _ others: [HostID], amount: [String: String]) throws(LabError)
+      -> [RealSwarmConfigFile.FaultCommands]
+    {
+      var commands: [RealSwarmConfigFile.FaultCommands] = []
+      for (host, other) in some.flatMap({ a in others.flatMap { [(a, $0), ($0, a)] } }) {
+        let member = backend.members[other.index]
+        let values = amount.merging(["other": member.engine.name, "other-address": member.realAddress]) { $1 }
+        commands += try faultCommands(on: host, extraPlaceholders: values)
+      }
+      return commands
+    }
     var all: [RealSwarmConfigFile.FaultCommands] = []
     switch fault {
     case .kill(let host), .powerCut(let host), .wipe(let host), .stop(let host), .fullDisk(let host), .freeze(let host),
@@ -124,7 +136,11 @@ final class RealSwarmFaultInjector {
       for index in backend.members.indices {
         all += try faultCommands(on: HostID(index), extraPlaceholders: ["registry": name])
       }
-    case .slow(let host, let delay):
+    case .slowLink(let some, let others, let delay):
+      all = try linkCommands(some, others, amount: ["milliseconds": String(delay.milliseconds)])
+    case .lossyLink(let some, let others, let percent):
+      all = try linkCommands(some, others, amount: ["percent": String(percent)])
+    case .slow(let host, let delay), .slowDisk(let host, let delay):
       all = try faultCommands(on: host, extraPlaceholders: ["milliseconds": String(delay.milliseconds)])
     case .lossy(let host, let percent):
       all = try faultCommands(on: host, extraPlaceholders: ["percent": String(percent)])

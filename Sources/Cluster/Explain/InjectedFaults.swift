@@ -25,7 +25,8 @@ struct InjectedFaults {
       switch finding.cause.kind {
       case .nodesCutOff: [.cut, .block, .blockOneWay, .partition]
       case .smallMTU: [.mtu]
-      case .poorLink: [.slow, .lossy]
+      case .poorLink: [.slow, .lossy, .slowLink, .lossyLink]
+      case .slowDisk: [.slowDisk]
       case .diskFull: [.fillDisk]
       case .clockSkew: [.skew]
       case .registryUnavailable: [.registryDown, .registryLimit]

@@ -101,6 +101,7 @@ final class LabExaminer {
     machine.isInAnotherSwarm = swarm != nil && world[host].clusterID ?? swarm != swarm
     machine.advertisedAddress = world[host].advertisedIP
     machine.hasEncryptedState = world[host].hasEncryptedKeys
+    machine.writeDelay = world.faults.writeDelay(on: host)
     machine.isDiskFull = world[host].engine.condition.isDiskFull
     machine.clockOffset = world[host].engine.condition.clockSkew
     let lastStart = world[host].journal.lastChange?.number ?? 0
@@ -138,6 +139,12 @@ final class LabExaminer {
       machine.unreachableMachines = peers.filter { !world.canConnect(from: host, to: $0) }.map(world.name)
       machine.firewall = world.runningFirewall(on: host).map { $0 == .ufw ? .ufw : .firewalld }
       (machine.addedLatency, machine.lossPercent) = world.linkQuality(of: host)
+      machine.poorRoutes = peers.compactMap { peer in
+        let whole = world.linkQuality(between: host, and: peer)
+        let latency = whole.addedLatency - machine.addedLatency - world.linkQuality(of: peer).addedLatency
+        let loss = whole.lossPercent - machine.lossPercent - world.linkQuality(of: peer).lossPercent
+        return latency > .zero || loss > 0 ? (world.name(of: peer), latency, loss) : nil
+      }
       // The narrow link may be the peer's, so a second peer is asked.
       let senders = peers.filter { world.canConnect(from: $0, to: host) && !world.isFrozen($0) }
       if let first = senders.first, machine.power != .frozen { machine.mtu = measureMTU(from: first, to: host) }
@@ -157,9 +164,8 @@ final class LabExaminer {
 
   /// Finds the largest ping that a machine answers, by bisection.
   private func measureMTU(from sender: HostID, to host: HostID) -> Int {
-    let links = [sender, host].map(copy.world.linkQuality)
-    let loss = links[0].lossPercent + links[1].lossPercent
-    let wait = 2 + 2 * (links[0].addedLatency + links[1].addedLatency).seconds
+    let (latency, loss) = copy.world.linkQuality(between: sender, and: host)
+    let wait = 2 + 2 * latency.seconds
     func passes(_ size: Int) -> Bool {
       // The pings take time, which must not pass for the other observations.
       var trial = copy

@@ -12,12 +12,24 @@ public enum InterNodeMessage: Sendable {
   case raft(RaftMessage<ManagerLogEntry>)
   /// The reply to a Raft message from a removed member, which must then stop permanently.
   case removedFromRaft
+  /// The transport's receipt of a Raft message. It is sent only while a slow disk holds back Raft's own answer.
+  case raftReceipt
   /// A call, with the number that the caller gave it.
   indirect case call(UInt64, ManagerRPCRequest, RPCCallerIdentity)
   /// A reply to a call. A streaming call has several.
   indirect case reply(UInt64, ManagerRPCReply)
   /// The cancellation of a call by its caller.
   case cancel(UInt64)
+
+  /// Returns when the sender gives the message up. swarmkit cancels each send after 2 s, which matters only for votes: Raft
+  /// repeats its other messages every second.
+  func expiry(sentAt now: Instant) -> Instant {
+    guard case .raft(let message) = self else { return .distantFuture }
+    return switch message.kind {
+    case .vote, .voteReply: now + Manager.sendTimeout
+    default: .distantFuture
+    }
+  }
 }
 
 /// The origin of a call: the node ID from the connection's certificate, and the source address.

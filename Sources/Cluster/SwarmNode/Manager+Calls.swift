@@ -60,6 +60,7 @@ extension Manager {
     if isRemoved { return }
     switch nodeMessage {
     case .raft(let message): receiveRaftMessage(message, on: connection, at: now, rng: &rng, into: &out)
+    case .raftReceipt: if let id = peerConnections[connection] { peers.update(id) { $0.markAnswered() } }
     case .removedFromRaft: leaveRaft(into: &out)
     case .call(let number, let call, var caller):
       if !caller.isForwarded { caller.ip = ip }
@@ -118,7 +119,7 @@ extension Manager {
     into out: inout Outbox<ManagerAction>
   ) {
     guard let pending = calls[callID] else { return }
-    if components != nil {
+    if isLeading {
       serveCallAsLeader(callID, pendingCall: pending, at: now, rng: &rng, into: &out)
       return
     }
@@ -131,7 +132,7 @@ extension Manager {
       lastNumber += 1
       forwards[lastNumber] = callID
       calls.update(callID) { $0.forwardedAs = (connection, lastNumber) }
-      if case .control = pending.call { forwardDeadline = earliest(forwardDeadline, pending.deadline) }
+      if case .control = pending.call { controlCallDeadline = earliest(controlCallDeadline, pending.deadline) }
       var caller = pending.caller
       caller.isForwarded = true
       out.post(.send(connection, .call(lastNumber, pending.call, caller)))
@@ -215,16 +216,16 @@ extension Manager {
     }
   }
 
-  /// Fails the forwarded control API requests that the leader has not answered in time.
-  mutating func expireForwardedCalls(at now: Instant, into out: inout Outbox<ManagerAction>) {
-    forwardDeadline = nil
+  /// Fails the control API requests that the leader has not answered in time.
+  mutating func expireControlCalls(at now: Instant, into out: inout Outbox<ManagerAction>) {
+    controlCallDeadline = nil
     for (ref, call) in calls {
-      guard case .control = call.call, let (connection, number) = call.forwardedAs else { continue }
+      guard case .control = call.call, !waitingForLeader.contains(ref) else { continue }
       if call.deadline > now {
-        forwardDeadline = earliest(forwardDeadline, call.deadline)
+        controlCallDeadline = earliest(controlCallDeadline, call.deadline)
         continue
       }
-      out.post(.send(connection, .cancel(number)))
+      if let (connection, number) = call.forwardedAs { out.post(.send(connection, .cancel(number))) }
       sendReply(
         to: ref, reply: .refused(SwarmControlAPIError(.deadlineExceeded, "context deadline exceeded")), into: &out)
     }

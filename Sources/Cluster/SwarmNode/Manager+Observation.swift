@@ -20,7 +20,7 @@ extension Manager {
   public var unsentMessages: [(recipient: NodeID, messages: [InterNodeMessage])] {
     peers.values.compactMap { peer in
       guard let node = peer.node, !peer.held.isEmpty else { return nil }
-      return (node, peer.held)
+      return (node, peer.held.map(\.message))
     }
   }
 }

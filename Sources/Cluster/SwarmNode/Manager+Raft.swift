@@ -21,12 +21,16 @@ struct RaftPeer: Sendable {
   /// When the leader sent the earliest message that this peer has not answered yet.
   var unansweredSince: Instant?
   /// The messages for this peer that are queued until the connection to it is established.
-  var held: [InterNodeMessage] = []
-  /// The Raft vote requests received from this peer. They are not processed until this manager has connected to the
-  /// peer.
-  var heldVotes: [RaftMessage<ManagerLogEntry>] = []
+  var held: [(message: InterNodeMessage, expiry: Instant)] = []
+  /// The last Raft vote request from this peer. It is not processed until this manager has connected to the peer.
+  var heldVote: (message: RaftMessage<ManagerLogEntry>, expiry: Instant)?
 
   var openConnection: ConnectionID? { isConnected ? connection : nil }
+
+  mutating func markAnswered() {
+    unansweredSince = nil
+    if isConnected { isActive = true }
+  }
 }
 
 /// Connects the manager to Raft: processes Raft's output, persists the log, exchanges messages with peers and changes
@@ -46,12 +50,14 @@ extension Manager {
     flushLeaderComponentOutput(at: now, rng: &rng, into: &out)
     while unpersisted == nil, !isRemoved {
       if let ready = raft.takeReady() {
+        if ready.softState != nil || ready.mustSync { logChangeOfRole(into: &out) }
         let records = ready.records
         if !records.isEmpty {
           durable.applyWALRecords(records)
           let bytes = RaftWAL.encodedChunks(of: records)
           if ready.mustSync {
             unpersisted = ready
+            writeBegan = now
             out.post(.persist(bytes))
             return
           }
@@ -71,6 +77,7 @@ extension Manager {
   ) {
     guard let ready = unpersisted else { return }
     unpersisted = nil
+    tickPostponedUntil = .zero
     processPersistedRaftBatch(ready, at: now, rng: &rng, into: &out)
     processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
@@ -79,6 +86,7 @@ extension Manager {
     _ ready: RaftReadyBatch<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
+    if ready.softState?.role ?? .leader == .leader { transferLeadershipIfWedged(at: now, rng: &rng, into: &out) }
     for message in ready.messages { sendRaftMessage(message, at: now, rng: &rng, into: &out) }
     if let snapshot = ready.snapshot {
       let old = store.cluster
@@ -187,7 +195,8 @@ extension Manager {
       return
     }
     if message.isSnapshot { _ = raft.step(.snapshotSent(to: message.to, succeeded: false), at: now, rng: &rng) }
-    if peer.held.count < Manager.heldLimit { peers[existing: message.to].held.append(.raft(message)) }
+    let wire = InterNodeMessage.raft(message)
+    if peer.held.count < Manager.heldLimit { peers[existing: message.to].held.append((wire, wire.expiry(sentAt: now))) }
     connectToPeerIfNeeded(message.to, at: now, into: &out)
   }
 
@@ -218,9 +227,9 @@ extension Manager {
     peers[existing: id].isConnected = true
     peers[existing: id].isActive = true
     peers[existing: id].held = []
-    peers[existing: id].heldVotes = []
-    for wire in peer.held { out.post(.send(connection, wire)) }
-    for vote in peer.heldVotes { _ = raft.step(.message(vote), at: now, rng: &rng) }
+    peers[existing: id].heldVote = nil
+    for (wire, expiry) in peer.held where expiry >= now { out.post(.send(connection, wire)) }
+    if let (vote, expiry) = peer.heldVote, expiry >= now { _ = raft.step(.message(vote), at: now, rng: &rng) }
     retryCallsAwaitingLeader(at: now, rng: &rng, into: &out)
     processRaftReadyBatches(at: now, rng: &rng, into: &out)
   }
@@ -237,7 +246,7 @@ extension Manager {
         peer.isConnected = false
         peer.isActive = false
         peer.held = []
-        peer.heldVotes = []
+        peer.heldVote = nil
       }
       _ = raft.step(.unreachable(id), at: now, rng: &rng)
     }
@@ -248,11 +257,9 @@ extension Manager {
     _ message: RaftMessage<ManagerLogEntry>, on connection: ConnectionID, at now: Instant, rng: inout SeededRNG,
     into out: inout Outbox<ManagerAction>
   ) {
-    let isKnown: Void? = peers.update(message.from) { peer in
-      peer.unansweredSince = nil
-      if peer.isConnected { peer.isActive = true }
-    }
+    let isKnown: Void? = peers.update(message.from) { $0.markAnswered() }
     if isKnown == nil { unknownMemberConnections[message.from] = connection }
+    if isWaitingForDisk(at: now) { out.post(.send(connection, .raftReceipt)) }
     switch raft.handlingDecision(for: message) {
     case .step:
       if case .heartbeat(let commit) = message.kind, message.term >= raft.status.term, commit > raft.status.lastIndex {
@@ -270,7 +277,7 @@ extension Manager {
       if peers[message.from]?.isConnected == true {
         _ = raft.step(.message(message), at: now, rng: &rng)
       } else if peers.contains(message.from) {
-        peers[existing: message.from].heldVotes = [message]
+        peers[existing: message.from].heldVote = (message, now + Manager.sendTimeout)
         connectToPeerIfNeeded(message.from, at: now, into: &out)
       }
     }

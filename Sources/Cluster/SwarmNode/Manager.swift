@@ -32,6 +32,12 @@ public struct Manager: Sendable {
   /// The batch of Raft output that is waiting for its log records to be written to disk. Raft calls such a batch a
   /// `Ready`.
   var unpersisted: RaftReadyBatch<ManagerLogEntry>?
+  /// When the write of `unpersisted` began.
+  var writeBegan: Instant = .zero
+  /// When to look again at a tick that a slow write has held up.
+  var tickPostponedUntil: Instant = .zero
+  var nextWedgeTransfer: Instant = .zero
+  var loggedRole: (role: RaftRole, term: UInt64)?
   var components: LeaderComponentBox?
   /// Whether this manager is a newly elected leader whose first log entry has been proposed but not committed. The
   /// leader components start once that entry is committed.
@@ -54,9 +60,9 @@ public struct Manager: Sendable {
   var lastNumber: UInt64 = 0
   var waitingForLeader: [ManagerRPCID] = []
   var leaderPoll: Instant?
-  /// When the first control API request that was forwarded to the leader times out. The value is not updated when a
+  /// When the first control API request that is forwarded or slow times out. The value is not updated when a
   /// request is answered, so it may be earlier than any remaining timeout.
-  var forwardDeadline: Instant?
+  var controlCallDeadline: Instant?
   var joinsInFlight = SortedMap<UInt64, ManagerRPCID>()
   var probes = SortedMap<ManagerRPCID, Instant>()
   /// The node IDs of the members whose removal this manager has observed.
@@ -81,6 +87,7 @@ public struct Manager: Sendable {
     /// The index of the leader component, such as the scheduler, that made the proposal. Nil for the first log entry of
     /// a newly elected leader.
     var componentIndex: Int?
+    var proposedAt: Instant
   }
 
   /// Creates the first manager of a new swarm.
@@ -132,7 +139,7 @@ public struct Manager: Sendable {
   /// This member's Raft term, role, leader and log position.
   public var raftStatus: RaftStatus { raft.status }
   /// Whether this manager is the leader and its leader components are running.
-  public var isLeading: Bool { components != nil }
+  public var isLeading: Bool { components != nil && raft.isLeader }
   /// The Raft members and their addresses.
   public var members: [ManagerAddress] { raft.members.members.compactMap { $0.payload?.value.member } }
   /// Returns the Raft log entry at an index, for invariant checkers; nil if it was compacted or does not exist yet.
@@ -180,8 +187,8 @@ public struct Manager: Sendable {
   /// would copy them on every event.
   public mutating func findNextDeadline() -> Instant? {
     if isRemoved { return nil }
-    let next = earliest(raft.nextTick, components?.findEarliestDeadline())
-    return earliest(next, earliest(leaderPoll, forwardDeadline))
+    let next = earliest(max(raft.nextTick, tickPostponedUntil), components?.findEarliestDeadline())
+    return earliest(next, earliest(leaderPoll, controlCallDeadline))
   }
 
   // MARK: Time
@@ -195,12 +202,17 @@ public struct Manager: Sendable {
   /// Runs the timers that are due: Raft ticks, call timeouts and the leader components' deadlines.
   public mutating func runDueTimers(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
     if isRemoved { return }
-    if raft.nextTick <= now {
-      _ = raft.step(.wake, at: now, rng: &rng)
+    if max(raft.nextTick, tickPostponedUntil) <= now {
+      if isWaitingForDisk(at: now) {
+        tickPostponedUntil = now + .seconds(1)
+      } else {
+        _ = raft.step(.wake, at: now, rng: &rng)
+      }
+      if hasSlowProposal(at: now) { expireControlCalls(at: now, into: &out) }
       markUnresponsivePeersUnreachable(at: now)
       expireJoinProbes(at: now, into: &out)
     }
-    if let due = forwardDeadline, due <= now { expireForwardedCalls(at: now, into: &out) }
+    if let due = controlCallDeadline, due <= now { expireControlCalls(at: now, into: &out) }
     if let due = leaderPoll, due <= now { retryCallsAwaitingLeader(at: now, rng: &rng, into: &out) }
     if let due = components?.findEarliestDeadline(), due <= now {
       if let due = components?.value.roles.nextDeadline, due <= now {
@@ -266,7 +278,7 @@ public struct Manager: Sendable {
     let outcome = raft.step(.propose(Shared(entry), size: entry.size), at: now, rng: &rng)
     // The step may first run a tick that ends the leadership; the component's changes are then dropped.
     guard case .appended(let index, let term) = outcome else { return }
-    pendingProposal = PendingProposal(index: index, term: term, componentIndex: componentIndex)
+    pendingProposal = PendingProposal(index: index, term: term, componentIndex: componentIndex, proposedAt: now)
   }
 
   mutating func startLeaderComponents(at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>) {
@@ -293,6 +305,7 @@ public struct Manager: Sendable {
     isBootstrapping = false
     joinsInFlight.removeAll()
     if !wasLeading { return }
+    logRaftError("soft state changed, node no longer a leader, resetting and cancelling all waits", into: &out)
     out.post(.leadershipChanged(isLeading: false))
     for (ref, call) in calls where !waitingForLeader.contains(ref) && call.forwardedAs == nil {
       sendReply(to: ref, reply: .refused(call.call.lostLeadershipError), into: &out)
@@ -363,6 +376,8 @@ public enum ManagerAction: Sendable {
   case leadershipChanged(isLeading: Bool)
   /// Write an error to the engine's log.
   indirect case log(DaemonLogError)
+  /// Write a line of Raft's to the engine's log.
+  case journal(DockerdJournal.Event)
   /// Raft has failed for this reason. The manager stays down until the engine is restarted.
   case failed(String)
   /// This manager was removed from Raft: it stops and its disk is wiped.

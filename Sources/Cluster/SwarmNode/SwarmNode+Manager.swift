@@ -81,7 +81,7 @@ extension SwarmNode {
     _ action: ManagerAction, at now: Instant, into out: inout Outbox<ManagerAction>
   ) {
     switch action {
-    case .send(let connection, let wire): uplink.send(wire, on: connection)
+    case .send(let connection, let wire): uplink.send(wire, on: connection, expiry: wire.expiry(sentAt: now))
     case .dialPeer(let id, let addr):
       guard let address = NetAddress(addr, defaultPort: SwarmNode.managerPort) else { return }
       let connection = uplink.dial(to: address)
@@ -109,6 +109,7 @@ extension SwarmNode {
         setUnlockKey(new.value.spec.autoLockManagers ? UnlockKey(new.value.unlockKey) : nil)
       }
     case .log(let error): journal.appendEntry(error, at: now)
+    case .journal(let event): journal.appendEntry(event, at: now)
     case .failed(let cause): stopRaft(because: cause, at: now)
     case .leadershipChanged: break
     case .removed:

@@ -37,6 +37,12 @@ extension World {
     (network.addedLatency(at: host), network.lossPercent(at: host))
   }
 
+  /// Returns the sums over both machines' own links and the route between them.
+  package func linkQuality(between a: HostID, and b: HostID) -> (addedLatency: Duration, lossPercent: Int) {
+    let loss = network.lossPercent(at: a) + network.lossPercent(at: b) + network.routeLossPercent(between: a, and: b)
+    return (network.addedLatency(between: a, and: b), loss)
+  }
+
   /// The open connections between containers that a load balancer has forgotten.
   package var forgottenConnections: [(client: ContainerID, server: ContainerID)] {
     traffic.flows.compactMap { _, flow in

@@ -457,7 +457,8 @@ public struct World: Sendable {
     scheduleNetworkEvents(cause: cause)
     if let records = nodeSlots[host].node.takeRecordCountAwaitingDiskSync() {
       let event = SimulationEvent.synced(host, records: UInt32(records), boot: nodeSlots[host].boot)
-      queue.schedule(event, at: now + nodeSlots[host].node.disk.syncTime, causedBy: cause)
+      let duration = nodeSlots[host].node.disk.syncTime + delayOfNextWrite(on: host)
+      queue.schedule(event, at: now + duration, causedBy: cause)
     }
     scheduleWakeUp(of: host, cause: cause)
   }

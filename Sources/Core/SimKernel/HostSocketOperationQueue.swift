@@ -9,7 +9,7 @@ public struct HostSocketOperationQueue<Message: Sendable>: Sendable {
     case listen(NetAddress)
     case unlisten(NetAddress)
     case dial(NetAddress)
-    case send(Message, ConnectionID)
+    case send(Message, ConnectionID, expiry: Instant)
     case close(ConnectionID)
     case crash(silently: Bool)
     case powerOn
@@ -34,8 +34,10 @@ public struct HostSocketOperationQueue<Message: Sendable>: Sendable {
     return ConnectionID(number: lastConnection)
   }
 
-  /// Sends a message; it is dropped if the connection is gone.
-  public mutating func send(_ message: Message, on id: ConnectionID) { actions.append(.send(message, id)) }
+  /// Sends a message; it is dropped if the connection is gone, or if it has not left by `expiry`.
+  public mutating func send(_ message: Message, on id: ConnectionID, expiry: Instant = .distantFuture) {
+    actions.append(.send(message, id, expiry: expiry))
+  }
 
   /// Closes a connection. The peer is notified after it has received all earlier messages.
   public mutating func close(_ id: ConnectionID) { actions.append(.close(id)) }
@@ -64,7 +66,7 @@ extension SimNetwork {
       case .listen(let address): listen(host, at: address)
       case .unlisten(let address): stopListening(host, at: address)
       case .dial(let address): dial(from: host, to: address, at: now)
-      case .send(let message, let id): send(message, on: id, from: host, at: now)
+      case .send(let message, let id, let expiry): send(message, on: id, from: host, at: now, expiry: expiry)
       case .close(let id): close(id, from: host, at: now)
       case .crash(let silently): crash(host, isPowerLoss: silently, at: now)
       case .powerOn: powerOn(host)

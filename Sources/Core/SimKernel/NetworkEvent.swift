@@ -20,6 +20,8 @@ public enum NetworkEvent: BitwiseCopyable, Sendable {
   case deliver(ConnectionID, message: UInt32, toDialler: Bool)
   /// One end of a connection receives a reset, because the peer has closed or died.
   case reset(ConnectionID, toDialler: Bool)
+  /// One end sends again what a link has held up.
+  case retransmit(ConnectionID, fromDialler: Bool)
   /// A connection's timer for an unresponsive peer expires.
   case timeout(ConnectionID, generation: UInt32)
 }

@@ -6,7 +6,10 @@ extension SimNetwork {
     /// The number of messages in flight from this side.
     var inFlight = 0
     /// Messages waiting for space in the send window or for the link to heal.
-    var waiting: [Message] = []
+    var waiting: [(message: Message, expiry: Instant)] = []
+    /// When a link first held up one of the waiting messages.
+    var stalledSince: Instant?
+    var awaitsRetransmission: Bool = false
     /// The arrival time of the last message sent from this end. Later messages must not arrive before it.
     var lastArrival = Instant.zero
     var isClosed = false
@@ -42,14 +45,16 @@ extension SimNetwork {
 
     /// The added latency and packet loss of each degraded host.
     var impairments = SortedMap<HostID, LinkImpairment>()
+    var routes: [ImpairedRoute] = []
     /// The number of messages lost on each degraded host's link.
     var lost = SortedMap<HostID, UInt64>()
 
     mutating func sampleLatency(between a: HostID, and b: HostID) -> Duration {
       let spread = link.jitter
       let usual = link.latency + rng.duration(in: Duration.zero - spread..<spread)
-      if impairments.isEmpty || a == b { return usual }
-      return usual + sampleImpairmentDelay(at: a) + sampleImpairmentDelay(at: b)
+      if impairments.isEmpty && routes.isEmpty || a == b { return usual }
+      let ofLinks = sampleDelay(of: impairments[a], at: a) + sampleDelay(of: impairments[b], at: b)
+      return usual + ofLinks + sampleDelay(of: routeImpairment(between: a, and: b), at: a)
     }
 
     mutating func sampleLatency(on connection: Connection) -> Duration {
@@ -58,8 +63,8 @@ extension SimNetwork {
 
     /// Returns a random extra delay for a host's degraded link. The delay is the link's added latency plus the TCP
     /// retransmission timeouts for any lost packets.
-    private mutating func sampleImpairmentDelay(at host: HostID) -> Duration {
-      guard let cable = impairments[host] else { return .zero }
+    private mutating func sampleDelay(of impairment: LinkImpairment?, at host: HostID) -> Duration {
+      guard let cable = impairment else { return .zero }
       var extra = cable.addedLatency
       var wait = SimNetwork.resendDelay
       while cable.lossPercent > 0, wait < SimNetwork.resendLimit,
@@ -89,9 +94,12 @@ extension SimNetwork {
       at now: Instant
     ) {
       while !connection[fromDialler].waiting.isEmpty, connection[fromDialler].inFlight < SimNetwork.window,
-        connectivity.allowsTraffic(connection), connection.isEstablished || !fromDialler
+        connectivity.allowsTraffic(connection), connection.isEstablished || !fromDialler,
+        !connection[fromDialler].awaitsRetransmission
       {
-        let message = connection[fromDialler].waiting.removeFirst()
+        connection[fromDialler].stalledSince = nil
+        let (message, expiry) = connection[fromDialler].waiting.removeFirst()
+        if expiry < now { continue }
         let other = connection[!fromDialler].host
         transmit(message, on: id, from: &connection[fromDialler], to: other, fromDialler: fromDialler, at: now)
       }

@@ -34,6 +34,9 @@ extension SimNetwork {
       guard let connection = removeConnection(id) else { return nil }
       let side = connection[toDialler]
       return side.isClosed ? nil : (side.host, .closed(id))
+    case .retransmit(let id, let fromDialler):
+      retransmit(on: id, fromDialler: fromDialler, at: now)
+      return nil
     case .timeout(let id, let generation): return handleConnectionTimeout(id, generation: generation, at: now)
     }
   }
@@ -74,7 +77,8 @@ extension SimNetwork {
     // A link cut while the message was in flight loses it; TCP retransmits after the link heals.
     guard connectivity.allowsTraffic(connection) else {
       connectivity.recordBlockedTraffic(between: connection.dialler.host, and: connection.acceptor.host)
-      connection[!toDialler].waiting.insert(message, at: 0)
+      connection[!toDialler].waiting.insert((message, .distantFuture), at: 0)
+      if connection[!toDialler].stalledSince == nil { connection[!toDialler].stalledSince = now }
       transport.startTimeoutTimer(for: id, connection: &connection, at: now)
       return nil
     }
@@ -101,12 +105,14 @@ extension SimNetwork {
       !connection.isEstablished || !connection.dialler.waiting.isEmpty || !connection.acceptor.waiting.isEmpty
       || connection.dialler.isClosed || connection.acceptor.isClosed
     if !isStuck { return nil }
-    if connection.generation != generation {
+    if connection.generation != generation || connection.dialler.awaitsRetransmission
+      || connection.acceptor.awaitsRetransmission
+    {
       transport.startTimeoutTimer(for: id, connection: &connections[existing: id], at: now)
       return nil
     }
     removeConnection(id)
-    recordStalledConnection(connection, at: now)
+    recordStalledConnection(connection)
     if connection.dialler.isClosed && connection.acceptor.isClosed { return nil }
     // Both sides find out at the same moment; the acceptor is told by a reset of its own.
     if !connection.isEstablished {
@@ -133,10 +139,7 @@ extension SimNetwork {
         (.reset(id, toDialler: connection.acceptor.isClosed), now + transport.sampleLatency(on: connection)))
       return
     }
-    for fromDialler in [true, false] {
-      transport.sendQueuedMessages(
-        on: id, connection: &connections[existing: id], fromDialler: fromDialler, through: connectivity, at: now)
-    }
+    scheduleRetransmissions(on: id, at: now)
   }
 
   @discardableResult

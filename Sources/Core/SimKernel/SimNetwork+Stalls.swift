@@ -1,10 +1,9 @@
 import SimBase
 
-/// Models the slow reconnection of swarm managers after a long network partition.
+/// A healed link resumes at TCP's next retransmission. The longer it was down, the later that is.
 ///
-/// Real connections between managers have no keep-alive, so they survive a partition and resume at TCP's next
-/// retransmission. The longer the partition lasts, the later that retransmission is. The simulation instead lets the
-/// connection time out and delays the next connection attempt.
+/// Real connections between managers have no keep-alive, so they survive a long partition. The simulation instead lets
+/// such a connection time out, and delays the next attempt to connect until that same retransmission.
 ///
 /// Source: Linux `TCP_RTO_MIN`; TCP gives up after a quarter of an hour (`tcp_retries2`).
 extension SimNetwork {
@@ -17,36 +16,60 @@ extension SimNetwork {
     var end: Instant?
   }
 
-  /// The longest wait between two TCP retransmissions. Linux allows up to 120 s. This value was chosen to match a real
-  /// Docker 28.5.2 swarm, whose leader is Ready 46 s after a one-minute partition.
-  private static var longestRetransmissionWait: Duration { .seconds(30) }
+  /// Returns the first retransmission, from `now` on, of data that has been unacknowledged since an instant.
+  ///
+  /// The wait doubles up to 27 s. After that it is 27 s or 53 s: Docker 28.5.2 showed the longer one after 7 of 20 cuts of a
+  /// minute. Linux allows up to 120 s, which was not seen.
+  private mutating func nextRetransmission(ofDataSentAt since: Instant, at now: Instant) -> Instant {
+    if now - since > .minutes(15) { return now }
+    var wait = Self.resendDelay + .milliseconds(8)
+    let longestWait = wait * (transport.rng.randomBool(numerator: 1, denominator: 4) ? 256 : 128)
+    var next = since + wait
+    while next < now {
+      wait = min(wait * 2, longestWait)
+      next += wait
+    }
+    return next
+  }
+
+  /// Schedules the retransmission of each end that could not send while the connection's link was down.
+  mutating func scheduleRetransmissions(on id: ConnectionID, at now: Instant) {
+    for isDialler in [true, false] {
+      let end = connections[existing: id][isDialler]
+      guard let since = end.stalledSince, !end.awaitsRetransmission else { continue }
+      connections[existing: id][isDialler].awaitsRetransmission = true
+      let due = nextRetransmission(ofDataSentAt: since, at: now)
+      transport.schedule.append((.retransmit(id, fromDialler: isDialler), due))
+    }
+  }
+
+  mutating func retransmit(on id: ConnectionID, fromDialler: Bool, at now: Instant) {
+    guard let connection = connections[id] else { return }
+    connections[existing: id][fromDialler].awaitsRetransmission = false
+    transport.sendQueuedMessages(
+      on: id, connection: &connections[existing: id], fromDialler: fromDialler, through: connectivity, at: now)
+    if connectivity.allowsTraffic(connection) { connections[existing: id].generation += 1 }
+  }
 
   /// Records that a connection timed out during a partition while the host that initiated it still had data to send.
-  mutating func recordStalledConnection(_ connection: Connection, at now: Instant) {
+  mutating func recordStalledConnection(_ connection: Connection) {
     let a = connection.dialler
     let b = connection.acceptor
-    guard connection.isEstablished, !a.isClosed, !b.isClosed, !a.waiting.isEmpty,
+    guard connection.isEstablished, !a.isClosed, !b.isClosed, let since = a.stalledSince,
       !connectivity.canExchangePackets(between: a.host, and: b.host)
     else {
       return
     }
     stalls[connectivity.directedPairKey(from: a.host, to: b.host)] = StalledConnection(
-      dialler: a.host, acceptor: b.host, since: now - Self.timeout)
+      dialler: a.host, acceptor: b.host, since: since)
   }
 
-  /// Schedules the next TCP retransmission for each stalled connection whose network partition has healed.
+  /// Decides when each connection that has timed out may be made again, if its network partition has healed.
   mutating func scheduleRetransmissions(at now: Instant) {
     for (key, stall) in stalls
     where stall.end == nil && connectivity.canExchangePackets(between: stall.dialler, and: stall.acceptor) {
-      var next = stall.since
-      var wait = Self.resendDelay
-      var tries = 0
-      while next < now, tries < 36 {
-        next = next + wait
-        wait = min(wait * 2, Self.longestRetransmissionWait)
-        tries = tries + 1
-      }
-      stalls[existing: key].end = next
+      let end = nextRetransmission(ofDataSentAt: stall.since, at: now)
+      stalls[existing: key].end = end
     }
   }
 

@@ -36,7 +36,7 @@ extension SimNetwork {
 
   /// Returns the injected one-way latency between two hosts.
   public func addedLatency(between a: HostID, and b: HostID) -> Duration {
-    addedLatency(at: a) + addedLatency(at: b)
+    addedLatency(at: a) + addedLatency(at: b) + (transport.routeImpairment(between: a, and: b)?.addedLatency ?? .zero)
   }
 
   /// Returns the injected one-way latency of a host's link.
@@ -44,8 +44,10 @@ extension SimNetwork {
 
   /// Whether a single packet between two hosts is lost.
   public mutating func samplePacketLoss(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Bool {
-    for host in a == b ? [] : [a, b] {
-      guard let cable = transport.impairments[host], cable.lossPercent > 0 else { continue }
+    if a == b { return false }
+    let route = transport.routeImpairment(between: a, and: b)
+    for (host, impairment) in [(a, transport.impairments[a]), (b, transport.impairments[b]), (a, route)] {
+      guard let cable = impairment, cable.lossPercent > 0 else { continue }
       if rng.randomBool(numerator: cable.lossPercent, denominator: 100) {
         transport.lost[host, default: 0] += 1
         return true

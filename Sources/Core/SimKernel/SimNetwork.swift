@@ -142,11 +142,14 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     return listeners.contains(meant) ? meant : NetAddress(ip: NetAddress.anyIP, port: address.port)
   }
 
-  /// Sends a message from one side of a connection; it is dropped if the connection is gone.
-  public mutating func send(_ message: Message, on id: ConnectionID, from host: HostID, at now: Instant) {
+  /// Sends a message from one side of a connection; it is dropped if the connection is gone, or if it has not left by
+  /// `expiry`.
+  public mutating func send(
+    _ message: Message, on id: ConnectionID, from host: HostID, at now: Instant, expiry: Instant = .distantFuture
+  ) {
     guard connections.contains(id) else { return }
     SimNetwork.sendOrQueue(
-      message, on: id, connection: &connections[existing: id], from: host, connectivity: &connectivity,
+      message, expiry: expiry, on: id, connection: &connections[existing: id], from: host, connectivity: &connectivity,
       transport: &transport, at: now)
     if sentMessages != nil { logSentMessage(message, on: connections[existing: id], from: host) }
   }
@@ -154,7 +157,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   private mutating func logSentMessage(_ message: Message, on connection: Connection, from host: HostID) {
     let sender: ConnectionEnd = connection[connection.dialler.host == host]
     let recipient: ConnectionEnd = connection[connection.dialler.host != host]
-    let isBlocked: Bool = recipient.isClosed || !connectivity.allowsTraffic(connection)
+    let isBlocked: Bool = recipient.isClosed || sender.awaitsRetransmission || !connectivity.allowsTraffic(connection)
     // A message that only waits for room in the send window has no arrival time yet.
     guard !sender.isClosed, isBlocked || sender.waiting.isEmpty else { return }
     let arrival: Instant? = isBlocked ? nil : sender.lastArrival
@@ -162,7 +165,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   }
 
   private static func sendOrQueue(
-    _ message: Message, on id: ConnectionID, connection: inout Connection, from host: HostID,
+    _ message: Message, expiry: Instant, on id: ConnectionID, connection: inout Connection, from host: HostID,
     connectivity: inout ReachabilityRules, transport: inout MessageTransport, at now: Instant
   ) {
     let fromDialler = connection.dialler.host == host
@@ -172,7 +175,8 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     if isStopped { connectivity.recordBlockedTraffic(between: connection.dialler.host, and: connection.acceptor.host) }
     let isFull = connection[fromDialler].inFlight >= window || !connection[fromDialler].waiting.isEmpty
     if !isOpen || isFull || isStopped {
-      connection[fromDialler].waiting.append(message)
+      connection[fromDialler].waiting.append((message, expiry))
+      if isStopped, connection[fromDialler].stalledSince == nil { connection[fromDialler].stalledSince = now }
       transport.startTimeoutTimer(for: id, connection: &connection, at: now)
     } else {
       let other = connection[!fromDialler].host

@@ -14,7 +14,7 @@ extension Engine {
   /// Source: wallabag/docker#407.
   private func ipv6HealthCheckGap(of containerNumber: ContainerNumber) -> String? {
     let check = disk.containers[existing: containerNumber].config.value.healthCheck
-    guard let command = check?.command?.joined(separator: " "),
+    guard let command = check?.command?.joined(separator: " "), command.includes("wget"),
       let match = command.firstMatch(of: /\bwget\b[^|;&]*\blocalhost(?::(\d+))?/)
     else { return nil }
     let persona = lookUpPersonaReadOnly(of: containerNumber)

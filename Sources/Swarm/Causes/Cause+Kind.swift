@@ -50,6 +50,7 @@ extension Cause {
     case registryLogin = "registry-login"
     case registryUnavailable = "registry-unavailable"
     case diskFull = "disk-full"
+    case slowDisk = "slow-disk"
     case mountFailed = "mount-failed"
     case startError = "start-error"
     case slowStart = "slow-start"

@@ -60,6 +60,8 @@ package struct ObservedMachine {
   package var journal: [ObservedLine] = []
 
   package var isDiskFull: Bool = false
+  /// How much longer than usual a synced write takes.
+  package var writeDelay: Duration = .zero
   /// How far its clock is ahead.
   package var clockOffset: Duration = .zero
 
@@ -73,6 +75,8 @@ package struct ObservedMachine {
   package var mtu: Int = 1500
   package var addedLatency: Duration = .zero
   package var lossPercent: Int = 0
+  /// What pings to other machines suffer beyond the two machines' own links.
+  package var poorRoutes: [(peer: String, addedLatency: Duration, lossPercent: Int)] = []
 
   package init(name: String) {
     self.name = name

@@ -19,6 +19,7 @@ extension Diagnosis {
     let linked = machines.filter { $0.hasLink && isMember($0) }
     examineMTU(among: linked.filter { $0.mtu < 1500 })
     for machine in linked { examineQuality(of: machine) }
+    examineRoutes(among: linked)
   }
 
   /// Returns the services that have tasks on one side and use an overlay network that reaches the other side.
@@ -147,22 +148,6 @@ extension Diagnosis {
       quotes: [.on(other.name, "ping", "-c", "1", "-W", "1", "-M", "do", "-s", "\(machine.mtu - 27)", machine.address)],
       remedies: remedies)
     add(finding.affecting(services: services))
-  }
-
-  private mutating func examineQuality(of machine: ObservedMachine) {
-    var defects: [String] = []
-    if machine.lossPercent > 0 { defects.append("loses \(machine.lossPercent) % of its packets") }
-    if machine.addedLatency >= .milliseconds(50) {
-      defects.append("delays packets by \(machine.addedLatency) each way")
-    }
-    guard !defects.isEmpty, let other = peer(of: machine) else { return }
-    let isBad = machine.lossPercent > 0 || machine.addedLatency >= .milliseconds(250)
-    let finding = Finding(
-      .poorLink, of: .nodes([machine.name]), isBad ? .risk : .note, "The link of \(machine.name) \(defects.listed).",
-      quotes: [.on(other.name, "ping", "-q", "-c", "20", machine.address)],
-      remedies: [.advice("Repair the link of \(machine.name), or drain the node.")])
-    let reached = evidence.services.filter { !$0.networkIDs.isEmpty && $0.runningNodes.contains(machine.name) }
-    add(finding.affecting(services: reached.map(\.name)))
   }
 
   /// Returns the remedy that moves all services of some networks to new ones. A network's settings cannot be changed.

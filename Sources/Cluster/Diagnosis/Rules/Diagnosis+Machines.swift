@@ -22,6 +22,7 @@ extension Diagnosis {
     examineFullDisks(of: evidence.machines.filter(\.isDiskFull))
     for machine in evidence.machines where machine.power != .off {
       examineClock(of: machine)
+      examineDiskSpeed(of: machine)
       examineEngine(of: machine)
       if machine.power == .running { examineAddress(of: machine) }
     }

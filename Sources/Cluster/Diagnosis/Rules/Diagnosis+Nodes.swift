@@ -15,7 +15,7 @@ extension Diagnosis {
     guard root.nodes.overlaps(nodes) else { return false }
     return switch root.cause.kind {
     case .portClosed: root.port == 2377
-    case .clockSkew, .diskFull, .poorLink:
+    case .clockSkew, .diskFull, .poorLink, .slowDisk:
       root.effects.contains { Self.silencingKinds.contains($0.cause.kind) } || !isSilenced(anyOf: root.nodes)
     default: Self.silencingKinds.contains(root.cause.kind)
     }

@@ -13,6 +13,7 @@ public struct DockerdJournal: Sendable {
     case error(String)
     /// A message that the daemon logs at `level=info`.
     case info(String)
+    case warning(String)
   }
 
   public struct Entry: Sendable {
@@ -38,7 +39,7 @@ public struct DockerdJournal: Sendable {
     entries.append(Entry(number: (entries.last?.number ?? 0) + 1, instant: now, event: event))
     switch event {
     case .started, .stopped, .killed, .failed: lastChange = entries.last
-    case .reloaded, .error, .info: break
+    case .reloaded, .error, .info, .warning: break
     }
   }
 

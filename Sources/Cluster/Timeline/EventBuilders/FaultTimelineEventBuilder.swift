@@ -54,6 +54,11 @@ struct FaultTimelineEventBuilder {
     case .blockPort(_, let port, let transport): EventMessage(.portBlocked, portName(port, transport), node)
     case .slow(_, let delay): EventMessage(.slowed, node, "\(delay)")
     case .lossy(_, let percent): EventMessage(.lossy, node, "\(percent)%")
+    case .slowLink(let some, let others, let delay):
+      EventMessage(.linkSlowed, hostnames(of: some), hostnames(of: others), "\(delay)")
+    case .lossyLink(let some, let others, let percent):
+      EventMessage(.linkLossy, hostnames(of: some), hostnames(of: others), "\(percent)%")
+    case .slowDisk(_, let delay): EventMessage(.diskSlowed, node, "\(delay)")
     case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: preconditionFailure("\(fault) does not last")
     }
   }

@@ -86,7 +86,9 @@ struct MachineDashboardRowBuilder {
       world.faults.active.map { active in
         let sides: [[HostID]] =
           switch active.fault {
-          case .partition(let some, let others): [some, others]
+          case .partition(let some, let others), .slowLink(let some, let others, _),
+            .lossyLink(let some, let others, _):
+            [some, others]
           case .block(let one, let other), .blockOneWay(let one, let other): [[one], [other]]
           default: [active.fault.hosts]
           }

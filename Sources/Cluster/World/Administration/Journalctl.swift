@@ -45,6 +45,7 @@ extension DockerdJournal.Entry {
         makeDockerdLine(level: "info", text: "msg=\"Reloaded configuration\""), makeSystemdLine("Reloaded \(unit)."),
       ]
     case .error(let text): return [makeDockerdLine(level: "error", text: text)]
+    case .warning(let message): return [makeDockerdLine(level: "warning", text: "msg=\(message.goQuoted)")]
     case .info(let message): return [makeDockerdLine(level: "info", text: "msg=\(message.goQuoted)")]
     case .failed(let reason):
       return [

@@ -58,6 +58,11 @@ public struct ActiveFaultTable: Sendable, Equatable {
   /// Returns whether an equal fault is already active.
   func contains(_ fault: Fault) -> Bool { active.contains { $0.fault == fault } }
 
+  /// Returns the longest delay among the node's slow disks.
+  public func writeDelay(on host: HostID) -> Duration {
+    active.reduce(.zero) { if case .slowDisk(host, let delay) = $1.fault { max($0, delay) } else { $0 } }
+  }
+
   /// Returns whether an active fault keeps the node down.
   public func isKeptDownByFault(_ host: HostID) -> Bool { active.contains { $0.fault.downedHost == host } }
 }

@@ -11,7 +11,8 @@ extension Fault: Archivable {
   private enum Kind: UInt16 {
     case kill = 1
     case powerCut, restart, freeze, thaw, cut, heal, block, unblock, partition, blockPort, unblockPort, slow, lossy,
-      wipe, healFault, stop, blockOneWay, rejectPort, narrowMTU, fullDisk, skew, task, registry, firewall
+      wipe, healFault, stop, blockOneWay, rejectPort, narrowMTU, fullDisk, skew, task, registry, firewall, slowLink,
+      lossyLink, slowDisk
   }
 
   private var kind: Kind {
@@ -30,6 +31,9 @@ extension Fault: Archivable {
     case .unblockPort: .unblockPort
     case .slow: .slow
     case .lossy: .lossy
+    case .slowLink: .slowLink
+    case .lossyLink: .lossyLink
+    case .slowDisk: .slowDisk
     case .wipe: .wipe
     case .healFault: .healFault
     case .stop: .stop
@@ -48,8 +52,7 @@ extension Fault: Archivable {
   /// number is a port, percentage, duration or fault ID. Task and registry faults also store a list of strings.
   public mutating func archive(_ a: inout Archive) {
     var kind = kind
-    var some = hosts
-    var others = [HostID]()
+    var (some, others) = linkSides ?? (hosts, [])
     var amount = Int64(0)
     var texts: [String] = []
     switch self {
@@ -60,8 +63,9 @@ extension Fault: Archivable {
     case .blockPort(_, let port, let transport), .rejectPort(_, let port, let transport),
       .unblockPort(_, let port, let transport):
       amount = Int64(port) | Int64(transport.map { $0.rawValue + 1 } ?? 0) << 16
-    case .slow(_, let delay), .skew(_, let delay): amount = delay.nanoseconds
-    case .lossy(_, let number), .narrowMTU(_, let number): amount = Int64(number)
+    case .slow(_, let delay), .skew(_, let delay), .slowLink(_, _, let delay), .slowDisk(_, let delay):
+      amount = delay.nanoseconds
+    case .lossy(_, let number), .narrowMTU(_, let number), .lossyLink(_, _, let number): amount = Int64(number)
     case .task(let fault, _, let container, let name): texts = [fault.rawValue, name, container.description]
     case .registry(let name, let failure): texts = [failure.rawValue, name]
     case .firewall(_, let tool): amount = tool == .ufw ? 0 : 1
@@ -106,6 +110,9 @@ extension Fault: Archivable {
       self = make(first, port, transport)
     case .slow: self = .slow(first, .nanoseconds(amount))
     case .lossy: self = .lossy(first, percent: Int(amount))
+    case .slowLink: self = .slowLink(some, others, .nanoseconds(amount))
+    case .lossyLink: self = .lossyLink(some, others, percent: Int(amount))
+    case .slowDisk: self = .slowDisk(first, .nanoseconds(amount))
     case .wipe: self = .wipe(first)
     case .stop: self = .stop(first)
     case .blockOneWay: self = .blockOneWay(first, second)

@@ -40,6 +40,12 @@ public enum Fault: Sendable, Equatable {
   case slow(HostID, Duration)
   /// This percentage of the node's messages is lost and retransmitted later.
   case lossy(HostID, percent: Int)
+  /// Traffic between the two groups of nodes is delayed by this duration in each direction.
+  case slowLink([HostID], [HostID], Duration)
+  /// This percentage of the messages between the two groups of nodes is lost and retransmitted later.
+  case lossyLink([HostID], [HostID], percent: Int)
+  /// Each write of the manager's Raft log takes this much longer.
+  case slowDisk(HostID, Duration)
   /// The node dies, and comes back as a machine with an empty disk.
   case wipe(HostID)
   /// The node's link silently drops packets larger than this number of bytes.
@@ -68,11 +74,20 @@ public enum Fault: Sendable, Equatable {
     case .kill(let host), .powerCut(let host), .stop(let host), .restart(let host), .freeze(let host), .thaw(let host),
       .cut(let host), .heal(let host), .blockPort(let host, _, _), .rejectPort(let host, _, _),
       .unblockPort(let host, _, _), .slow(let host, _), .lossy(let host, _), .wipe(let host), .narrowMTU(let host, _),
-      .fullDisk(let host), .skew(let host, _), .firewall(let host, _), .task(_, let host, _, _):
+      .fullDisk(let host), .slowDisk(let host, _), .skew(let host, _), .firewall(let host, _), .task(_, let host, _, _):
       [host]
     case .block(let a, let b), .blockOneWay(let a, let b), .unblock(let a, let b): [a, b]
-    case .partition(let some, let others): some + others
+    case .partition(let some, let others), .slowLink(let some, let others, _), .lossyLink(let some, let others, _):
+      some + others
     case .registry, .healFault: []
+    }
+  }
+
+  /// The two groups between which this fault slows or loses traffic.
+  public var linkSides: ([HostID], [HostID])? {
+    switch self {
+    case .slowLink(let some, let others, _), .lossyLink(let some, let others, _): (some, others)
+    default: nil
     }
   }
 

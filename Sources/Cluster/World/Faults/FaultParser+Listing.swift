@@ -30,6 +30,7 @@ extension FaultParser {
   /// Returns the fault as the command that a user would type, such as `slow worker1 200ms`.
   public static func commandText(for fault: Fault, in world: any FaultInjectableCluster) -> String {
     func formatHostnames(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: " ") }
+    func list(_ hosts: [HostID]) -> String { hosts.map { world.hostname(of: $0) }.joined(separator: ",") }
     let arguments: String
     switch fault {
     case .kill, .powerCut, .stop, .restart, .freeze, .thaw, .wipe, .cut, .heal, .block, .blockOneWay, .unblock,
@@ -40,9 +41,12 @@ extension FaultParser {
       .unblockPort(let host, let port, let transport):
       arguments = "\(formatHostnames([host])) \(port)\(transport.map { "/" + $0.name } ?? "")"
     case .narrowMTU(let host, let size): arguments = "\(formatHostnames([host])) \(size)"
-    case .slow(let host, let amount), .skew(let host, let amount): arguments = "\(formatHostnames([host])) \(amount)"
+    case .slow(let host, let amount), .skew(let host, let amount), .slowDisk(let host, let amount):
+      arguments = "\(formatHostnames([host])) \(amount)"
     case .lossy(let host, let percent): arguments = "\(formatHostnames([host])) \(percent)%"
     case .task(_, _, _, let name), .registry(let name, _): arguments = name
+    case .slowLink(let some, let others, let delay): arguments = "\(list(some)) \(list(others)) \(delay)"
+    case .lossyLink(let some, let others, let percent): arguments = "\(list(some)) \(list(others)) \(percent)%"
     case .healFault(let id): arguments = id.description
     case .firewall(let host, let tool): return "\(tool.rawValue) on \(formatHostnames([host]))"
     }

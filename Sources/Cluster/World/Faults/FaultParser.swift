@@ -40,7 +40,10 @@ public enum FaultParser {
     guard let word = arguments.first else { throw ParseError(reason: "which fault? \(list)", isUsage: true) }
     arguments.removeFirst()
     guard let verb = FaultVerb(name: word) else {
-      throw ParseError(reason: "there is no fault '\(word)': \(list)", isUsage: true)
+      throw ParseError(reason: "there is no fault '\(word)': \(FaultVerb.pointer(for: word) ?? list)", isUsage: true)
+    }
+    if let flag = arguments.first(where: { $0.hasPrefix("--") }) {
+      throw ParseError(reason: "there is no option \(flag): \(usageError(for: verb).reason)", isUsage: true)
     }
     if duration != nil && !verb.isPersistent {
       throw ParseError(reason: "chaos \(word) is a one-time event, so it takes no --for", isUsage: true)
@@ -50,6 +53,14 @@ public enum FaultParser {
       let selectors = fault.hosts.count == 1 ? fault.hosts.flatMap { targets.selectors[$0] ?? [] } : []
       return TimedFault(fault: fault, duration: duration, selectors: selectors)
     }
+  }
+
+  /// Returns the nodes that a name, a list or a selector means.
+  public static func nodes(matching selector: String, in world: any FaultInjectableCluster) throws(ParseError)
+    -> [HostID]
+  {
+    var targets = FaultTargetResolver(world)
+    return try targets.resolveHosts(selector)
   }
 
   /// Parses the arguments of a fault verb. `typedVerb` is the verb or alias that the user typed, for error messages.
@@ -80,17 +91,9 @@ public enum FaultParser {
     case .freeze: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.freeze)
     case .thaw: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.thaw)
     case .wipe: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.wipe)
-    case .slow:
-      guard arguments.count >= 2, let delay = arguments.last.flatMap({ Duration(parsing: $0) }), delay > .zero else {
-        throw usageError(for: verb)
-      }
-      return try resolveNodes(arguments.dropLast(), verb: typedVerb, resolver: &targets).map { .slow($0, delay) }
-    case .lossy:
-      let percent = arguments.last.flatMap { text in Int(text.hasSuffix("%") ? text.dropLast() : text[...]) }
-      guard arguments.count >= 2, let percent, (1...99).contains(percent) else { throw usageError(for: verb) }
-      return try resolveNodes(arguments.dropLast(), verb: typedVerb, resolver: &targets).map {
-        .lossy($0, percent: percent)
-      }
+    case .slow, .lossy, .slowLink, .lossyLink:
+      return try parseImpairment(verb, arguments: arguments, resolver: &targets)
+    case .slowDisk: return try parseSlowDisk(arguments: arguments, in: world, resolver: &targets)
     case .cut: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.cut)
     case .block:
       return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .block($0.0, $0.1) }
@@ -99,7 +102,9 @@ public enum FaultParser {
     case .unblock:
       return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .unblock($0.0, $0.1) }
     case .partition:
-      let sides = arguments.split(separator: "|", omittingEmptySubsequences: false)
+      let sides =
+        arguments.contains("|")
+        ? arguments.split(separator: "|", omittingEmptySubsequences: false) : arguments.map { [$0] }
       guard sides.count == 2 else { throw usageError(for: verb) }
       let some = try resolveNodes(Array(sides[0]), verb: typedVerb, resolver: &targets)
       let others = try resolveNodes(Array(sides[1]), verb: typedVerb, resolver: &targets)
@@ -211,7 +216,7 @@ public enum FaultParser {
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }
 
   /// Returns the error for invalid arguments, with the verb's usage and an example.
-  private static func usageError(for verb: FaultVerb) -> ParseError {
+  static func usageError(for verb: FaultVerb) -> ParseError {
     let hint = verb.example.contains("|") ? " (quote it: a shell reads | as a pipe)" : ""
     return ParseError(
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
@@ -224,8 +229,11 @@ public enum FaultParser {
     var rest = arguments.flatMap { word in
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]
     }
-    guard let index = rest.firstIndex(where: { $0 == "--for" || $0.hasPrefix("--for=") }) else { return (rest, nil) }
-    var text = String(rest.remove(at: index).dropFirst("--for=".count))
+    rest = rest.map { $0 == "--all" ? "all" : $0 }
+    guard let index = rest.firstIndex(where: { ["--for", "--duration"].contains($0.prefix { $0 != "=" }) }) else {
+      return (rest, nil)
+    }
+    var text = String(rest.remove(at: index).drop { $0 != "=" }.dropFirst())
     if text.isEmpty && index < rest.count { text = rest.remove(at: index) }
     guard let duration = Duration(parsing: text), duration > .zero else {
       throw ParseError(reason: "--for takes a duration: 500ms, 30s, 2m, 1d", isUsage: true)
@@ -233,11 +241,12 @@ public enum FaultParser {
     return (rest, duration)
   }
 
-  private static func resolveNodes(
+  static func resolveNodes(
     _ arguments: [String], verb: String, resolver targets: inout FaultTargetResolver
   ) throws(ParseError) -> [HostID] {
     if arguments.isEmpty {
-      throw ParseError(reason: "chaos \(verb) takes a node: `chaos \(verb) node1`", isUsage: true)
+      let example = FaultVerb(name: verb)?.isRemedy == true ? "all" : targets.exampleNode
+      throw ParseError(reason: "chaos \(verb) takes a node: `chaos \(verb) \(example)`", isUsage: true)
     }
     var hosts: [HostID] = []
     for word in arguments { hosts += try targets.resolveHosts(word) }

@@ -6,6 +6,7 @@ import SimKernel
 /// | Selector | Nodes |
 /// |---|---|
 /// | `node1`, `worker*` | the node of this name; those whose names match |
+/// | `X,Y` | the nodes of both |
 /// | `all` | every node |
 /// | `leader`, `followers` | the Raft leader; the other managers |
 /// | `managers`, `workers` | the nodes that currently have this role |
@@ -29,6 +30,9 @@ struct FaultTargetResolver {
     rng = cluster.targetRNG
     areForRemedy = forRemedy
   }
+
+  /// A node of this cluster, for a message's example.
+  var exampleNode: String { cluster.machines.last.map { cluster.hostname(of: $0) } ?? "node1" }
 
   /// Returns the nodes that a selector matches, in node order. Throws if it matches none.
   mutating func resolveHosts(_ selector: String) throws(FaultParser.ParseError) -> [HostID] {
@@ -68,12 +72,31 @@ struct FaultTargetResolver {
     if selector.utf8.count(where: { $0 == UInt8(ascii: "(") }) > InputLimits.nesting {
       throw FaultParser.ParseError(reason: "the selector is \(InputLimits.tooDeep)")
     }
-    let found = try hosts(matching: selector)
+    let parts = Self.elements(ofList: selector)
+    // A label's value may have a comma.
+    let isOneLabel = selector.hasPrefix("label:") ? try !hosts(matching: selector).isEmpty : false
+    if parts.count > 1 && !isOneLabel {
+      var all: [HostID] = []
+      for part in parts { all += try resolveHosts(part) }
+      return cluster.machines.filter(all.contains)
+    }
+    let found = try hosts(matching: parts.count == 1 ? parts[0] : selector)
     if found.isEmpty && selector.contains("*") {
       throw FaultParser.ParseError(reason: "no node's name matches \(selector)")
     }
     if found.isEmpty { throw FaultParser.ParseError(reason: "no node is \(selector) now") }
     return found
+  }
+
+  /// Splits a list at the commas outside parentheses.
+  private static func elements(ofList text: String) -> [String] {
+    var depth = 0
+    let parts = text.split { character in
+      if character == "(" { depth += 1 }
+      if character == ")" { depth -= 1 }
+      return character == "," && depth == 0
+    }
+    return parts.map { String($0).trimmed() }
   }
 
   private mutating func hosts(matching selector: String) throws(FaultParser.ParseError) -> [HostID] {

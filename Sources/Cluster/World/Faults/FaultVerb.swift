@@ -1,3 +1,4 @@
+import SimBase
 import Engine
 
 /// A verb of `swarmlab chaos` that injects or heals a fault. The raw value is the word that users type, and the order
@@ -20,7 +21,10 @@ public enum FaultVerb: String, CaseIterable, Sendable {
   case unblockPort = "unblock-port"
   case slow
   case lossy
+  case slowLink = "slow-link"
+  case lossyLink = "lossy-link"
   case mtu
+  case slowDisk = "slow-disk"
   case fillDisk = "fill-disk"
   case skew
   case killTask = "kill-task"
@@ -31,8 +35,27 @@ public enum FaultVerb: String, CaseIterable, Sendable {
   case registryLimit = "registry-limit"
   case heal
 
-  /// Creates a verb from the name that a user typed. `start` is an alias of `restart`.
-  public init?(name: String) { self.init(rawValue: name == "start" ? FaultVerb.restart.rawValue : name) }
+  /// Creates a verb from its own word, or from one that other tools have for the same thing.
+  public init?(name: String) { self.init(rawValue: Self.aliases[name]?.rawValue ?? name) }
+
+  private static let aliases: SortedMap<String, FaultVerb> = [
+    "start": .restart, "delay": .slow, "latency": .slow, "loss": .lossy, "pause": .freeze, "unpause": .thaw,
+    "resume": .thaw,
+    "unfreeze": .thaw, "isolate": .cut, "disconnect": .cut, "crash": .kill, "shutdown": .stop, "split": .partition,
+    "undo": .heal, "recover": .heal,
+  ]
+
+  /// Says what to type in place of a word that is no fault; nil if nothing is close.
+  static func pointer(for word: String) -> String? {
+    switch word {
+    case "reboot": "write `chaos stop NODE --for 5s`"
+    case "drain": "write `docker node update --availability drain NODE`"
+    case "clear", "reset", "restore", "rm", "reconnect":
+      "`chaos heal all` ends every fault, and `chaos heal NODE` those of a node"
+    case "status", "show": "`chaos ls` lists the active faults"
+    default: closestMatch(to: word, among: allCases.map(\.word)).map { "did you mean \($0)? `chaos --help` lists all" }
+    }
+  }
 
   /// The word that users type, such as `power-cut`.
   public var word: String { rawValue }
@@ -81,6 +104,11 @@ public enum FaultVerb: String, CaseIterable, Sendable {
       Definition("NODES PORT[/udp]", "undo block-port or reject-port", example: "leader 2377", isRemedy: true)
     case .slow: Definition("NODES DURATION", "add latency in each direction", example: "worker1 200ms")
     case .lossy: Definition("NODES PERCENT", "lose this share of the packets", example: "worker1 20%")
+    case .slowLink:
+      Definition("NODES NODES DURATION", "add latency between the two sets", example: "label:site=b all 100ms")
+    case .lossyLink:
+      Definition("NODES NODES PERCENT", "lose packets between the two sets", example: "label:site=b all 5%")
+    case .slowDisk: Definition("NODES DURATION", "delay each of a manager's Raft writes", example: "leader 25s")
     case .mtu: Definition("NODES BYTES", "silently drop larger packets", example: "worker1 1350")
     case .fillDisk: Definition("NODES", "make the disks full")
     case .skew: Definition("NODES DURATION", "set the clocks ahead; -2h sets them back", example: "worker1 -2h")
@@ -117,6 +145,9 @@ extension Fault {
     case .unblockPort: .unblockPort
     case .slow: .slow
     case .lossy: .lossy
+    case .slowLink: .slowLink
+    case .lossyLink: .lossyLink
+    case .slowDisk: .slowDisk
     case .narrowMTU: .mtu
     case .fullDisk: .fillDisk
     case .skew: .skew

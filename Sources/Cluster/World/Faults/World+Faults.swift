@@ -16,8 +16,9 @@ extension World {
       return ("\(nodeSlots[host].deferredEvents.count) things wait", !nodeSlots[host].deferredEvents.isEmpty)
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       return ("\(hits) messages were held up", hits > 0)
-    case .slow(_, let delay): return ("all takes \(delay) longer each way", true)
-    case .lossy: return ("\(hits) messages were lost and sent again", hits > 0)
+    case .slowDisk: return ("\(hits) Raft writes were delayed", hits > 0)
+    case .slow(_, let delay), .slowLink(_, _, let delay): return ("all takes \(delay) longer each way", true)
+    case .lossy, .lossyLink: return ("\(hits) messages were lost and sent again", hits > 0)
     case .narrowMTU: return ("\(hits) packets were too large", hits > 0)
     case .registry: return ("\(hits) requests were refused", hits > 0)
     case .fullDisk: return ("nothing can be written", true)
@@ -33,7 +34,7 @@ extension World {
     switch fault {
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .firewall:
       Int(network.blockedMessageCount(at: fault.hosts))
-    case .lossy: Int(network.lostMessageCount(at: fault.hosts))
+    case .lossy, .lossyLink: Int(network.lostMessageCount(at: fault.hosts))
     default: 0
     }
   }
@@ -80,7 +81,7 @@ extension World {
       if fault.isPersistent { addActiveFault(timedFault) }
       changeEngine(of: host) { $0.injectFault(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
-      .registry, .firewall:
+      .registry, .firewall, .slowLink, .lossyLink, .slowDisk:
       if !faults.contains(timedFault.fault) { addActiveFault(timedFault) }
     case .heal, .unblock, .unblockPort, .healFault: break
     }
@@ -162,6 +163,7 @@ extension World {
     case .blockPort(let host, let port, _), .rejectPort(let host, let port, _):
       applyPortBlockingFaults(toPort: port, of: host)
     case .slow(let host, _), .lossy(let host, _): applyLatencyAndLossFaults(to: host)
+    case .slowLink, .lossyLink: network.impairedRoutes = faults.active.compactMap { ImpairedRoute($0.fault) }
     case .fullDisk(let host), .skew(let host, _): applyMachineFaults(to: host)
     case .firewall(let host, _): applyActiveFirewallRules(on: host)
     default: break
@@ -202,6 +204,12 @@ extension World {
       }
     }
     network.degradeLink(of: host, addedLatency: slowness, lossPercent: loss)
+  }
+
+  /// Returns how much a slow disk delays the write that a manager begins, and counts that as the fault's effect.
+  mutating func delayOfNextWrite(on host: HostID) -> Duration {
+    for active in faults.active { if case .slowDisk(host, _) = active.fault { faultHits[active.id, default: 0] += 1 } }
+    return faults.writeDelay(on: host)
   }
 
   private mutating func applyLinkBlockingFaults(between a: HostID, and b: HostID) {

@@ -90,7 +90,7 @@ extension World {
     func isUnimpaired(_ host: HostID) -> Bool {
       network.addedLatency(at: host) == .zero && network.lossPercent(at: host) == 0
     }
-    return path.legs.allSatisfy { isUnimpaired($0.from) && isUnimpaired($0.to) }
+    return path.legs.allSatisfy { linkQuality(between: $0.from, and: $0.to) == (.zero, 0) }
       && (path.entrance.map { isUnimpaired($0.to) } ?? true)
   }
 }

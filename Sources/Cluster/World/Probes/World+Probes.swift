@@ -74,9 +74,10 @@ extension World {
   }
 
   private var hasImpairedLink: Bool {
-    faults.active.flatMap(\.fault.hosts).contains {
-      network.addedLatency(at: $0) > .zero || network.lossPercent(at: $0) > 0
-    }
+    !network.impairedRoutes.isEmpty
+      || faults.active.flatMap(\.fault.hosts).contains {
+        network.addedLatency(at: $0) > .zero || network.lossPercent(at: $0) > 0
+      }
   }
 
   private mutating func perform(_ actions: inout Outbox<NetworkProgramAction>, ofProbe id: RequestID) {

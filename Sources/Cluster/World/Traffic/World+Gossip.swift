@@ -94,7 +94,8 @@ extension World {
     traffic.gossip.updateConnectivity(members, at: now) { a, b in
       // A round trip longer than the probe's one-second timeout counts as unreachable.
       guard responsive.contains(a), responsive.contains(b),
-        network.addedLatency(between: a, and: b) < .milliseconds(500)
+        network.addedLatency(between: a, and: b) < .milliseconds(500),
+        network.routeLossPercent(between: a, and: b) < GossipModel.fatalLoss
       else {
         return .none
       }

@@ -73,3 +73,13 @@ extension World {
     return time
   }
 }
+
+extension ImpairedRoute {
+  init?(_ fault: Fault) {
+    switch fault {
+    case .slowLink(let some, let others, let delay): self.init(between: some, and: others, addedLatency: delay)
+    case .lossyLink(let some, let others, let percent): self.init(between: some, and: others, lossPercent: percent)
+    default: return nil
+    }
+  }
+}

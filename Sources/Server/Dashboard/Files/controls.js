@@ -97,7 +97,7 @@ export class Controls {
       .map(([label, duration]) => ({ label, run: () => this.clock('advance', { for: duration }) }));
   }
 
-  nodeMenu({ id, up, faults, member }, { leader }) {
+  nodeMenu({ id, up, faults, member, isManager }, { leader }) {
     const fault = (label, hint, verb, ...words) => ({ label, hint, run: () => this.chaos(verb, id, ...words) });
     const [label, availability] = member?.availability === 'active' ? [t('Drain'), 'drain'] : [t('Activate'), 'active'];
     return [
@@ -107,6 +107,8 @@ export class Controls {
         fault(t('Power cut'), t('without warning'), 'power-cut'),
         fault(t('Cut'), t('from the network'), 'cut'),
         fault(t('Slow'), t('by 500 ms'), 'slow', '500ms'),
+        leader && leader.id !== id && fault(t('Delay link'), t('to the leader, by 500 ms'), 'slow-link', leader.id, '500ms'),
+        isManager && fault(t('Delay disk'), t('by 25 s for each write'), 'slow-disk', '25s'),
         fault(t('Freeze'), t('answers nothing'), 'freeze'),
       ] : [],
       [

@@ -3,7 +3,7 @@ import { el } from './dom.js';
 import { icon } from './icons.js';
 import { t } from './language.js';
 import { menuButton } from './menu.js';
-import { faultVerb } from './picture.js';
+import { faultVerb, linkFaultText } from './picture.js';
 import { tag, taskChips } from './task-chips.js';
 
 // With more nodes than this, workers are small tiles.
@@ -161,6 +161,7 @@ function unplacedTasksView(board, picture) {
 }
 
 function nodeFaultText(fault, id) {
+  if (faultVerb(fault).endsWith('-link')) return linkFaultText(fault);
   if (fault.sides.length === 2) {
     const others = fault.sides.find(side => !side.includes(id));
     return t('cut from {nodes}', { nodes: others.slice(0, 2).join(', ') + (others.length > 2 ? '…' : '') });

@@ -8,6 +8,8 @@ const serviceHues = [212, 150, 275, 38, 185, 315, 85];
 const nameOrder = new Intl.Collator('en', { numeric: true }).compare;
 
 export const faultVerb = fault => fault.words.split(' ')[0];
+// A fault between two sets of nodes without their names, such as "slow-link 100ms".
+export const linkFaultText = fault => `${faultVerb(fault)} ${fault.words.split(' ').at(-1)}`;
 
 export class Picture {
   // The truth of a scene or, given a manager's name, what that manager believes.

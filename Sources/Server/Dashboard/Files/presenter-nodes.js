@@ -1,7 +1,7 @@
 // Draws a node of the presenter's view: its rings and its state.
 import { el } from './dom.js';
 import { t } from './language.js';
-import { faultVerb } from './picture.js';
+import { faultVerb, linkFaultText } from './picture.js';
 import { isHeartbeatOverdue } from './presenter-caption.js';
 import { nodeRadius } from './presenter-layout.js';
 import { visibleTasks } from './presenter-tasks.js';
@@ -108,6 +108,7 @@ function nodeStatus(machine, moment) {
   if (member?.status === 'down') return ['bad', 'Down'];
   if (!up) return ['bad', t('off')];
   const fault = faults.find(own => faultVerb(own) !== 'partition');
+  if (fault && faultVerb(fault).endsWith('-link')) return ['warn', linkFaultText(fault)];
   if (fault) return ['bad', fault.words.split(' ').filter(word => word !== id).join(' ')];
   if (member && member.availability !== 'active') return ['warn', member.availability];
   return [null, raft ? t('follower, term {term}', raft) : t('worker')];
