@@ -13,7 +13,8 @@ import SimBase
 package struct ExperimentRunOptions: ParsableArguments {
   @OptionGroup package var options: ExperimentDefinitionOptions
   @ArgumentParser.Option(
-    parsing: .unconditional, help: "The number of seeds. (default: 10, or 1 with --backend or real containers)")
+    parsing: .unconditional,
+    help: "The number of seeds. (default: 10, 3 with --pairs, or 1 with --backend or real containers)")
   var seeds: Int?
   @ArgumentParser.Option(parsing: .unconditional, help: "The first seed. The others follow it.") package
     var seed: UInt32 = 1
@@ -37,6 +38,9 @@ package struct ExperimentRunOptions: ParsableArguments {
       _ = try ExperimentDefinitionOptions.validateRange(of: seeds, flag: "--seeds", in: ExperimentSpec.seedCounts)
       _ = try ExperimentDefinitionOptions.validateRange(of: jobs, flag: "--jobs", in: 1...1_024)
     } catch { throw ValidationError(error.reason) }
+    if options.pairs, gate.isSet {
+      throw ValidationError("--pairs is not compared with another version; leave out --against and baselines.")
+    }
     if describe, reports.isAnySet || fix != nil || gate.isSet {
       throw ValidationError("--describe prints YAML and runs no scenario; leave out the flags for reports.")
     }
@@ -71,10 +75,10 @@ package struct ExperimentRunOptions: ParsableArguments {
     }
     let judge = gate.isSet ? try Gate(gate, for: plans, reading: input) : nil
     if let judge { plans = [judge.plan] }
-    let results = try run(plans, seedList(for: plans, defaultCount: isReal ? 1 : 10))
+    let results = try run(plans, seedList(for: plans, defaultCount: isReal ? 1 : options.pairs ? 3 : 10))
     var report = ExperimentReport(plans: plans, results: results, command: openCommand)
     try judge?.judge(&report, in: host, simulate: simulate)
-    report.testRemedies(with: simulate)
+    if !options.pairs || fix != nil { report.testRemedies(with: simulate) }
     try write(report, in: host)
     if let fix {
       for (index, (stack, text)) in report.overrideFiles(checkedWith: simulate).enumerated() {
@@ -92,7 +96,7 @@ package struct ExperimentRunOptions: ParsableArguments {
     simulate: PlanSimulator
   ) throws -> Int32 {
     try reports.checkPaths(and: nil, in: host)
-    let plans = try options.makePlans(reading: input)
+    let plans = try options.makePlans(reading: input, usesRealContainers: true)
     if plans.contains(where: { $0.spec.capturedFile != nil }) {
       throw ExperimentError.badInput(
         "a capture lacks the secrets and settings that real programs need: use -c stack.yml in place of --from.")
@@ -160,7 +164,7 @@ package struct ExperimentRunOptions: ParsableArguments {
   }
 
   private func write(_ report: ExperimentReport, in host: any CLIHost) throws {
-    try reports.write(report, defaultFormat: host.isTerminal(.output) ? .summary : .table, in: host)
+    try reports.write(report, defaultFormat: host.isTerminal(.output) || options.pairs ? .summary : .table, in: host)
   }
 }
 

@@ -15,7 +15,7 @@ extension ExperimentSpec {
       "startup": startups.isEmpty ? nil : yamlFlowMapping(startups.map { ($0.key, $0.value.description) }),
       "thresholds": hasThresholds ? thresholdMapping : nil,
       "update-to": updateFiles.isEmpty ? nil : yamlFlowList(updateFiles),
-      "skip": skippedScenarios.isEmpty ? nil : yamlFlowList(skippedScenarios),
+      "strict": isStrict ? "true" : nil, "skip": skippedScenarios.isEmpty ? nil : yamlFlowList(skippedScenarios),
     ]
     let lines = values.compactMap { key, value in value.map { "\(key): \($0)" } }
     return scenarios.isEmpty ? lines : lines + ["scenarios:"] + scenarios.flatMap(\.yamlLines)
@@ -55,7 +55,9 @@ extension FaultScenario.Step {
     case .command(let line): ("run", yamlScalar(line))
     case .update(let stack): ("update", stack.map { yamlFlowMapping([($0.name, yamlFlowList($0.files))]) } ?? "force")
     // Only the standard scenarios and plans have these.
-    case .partition, .docker, .deploy, .temporaryNodeLoss, .rollingReboot: ("fault", nil)
+    case .partition, .docker, .deploy, .temporaryNodeLoss, .rollingReboot, .isolateStore, .nodeLossWithoutRegistry,
+      .nodeLossDuringUpdate:
+      ("fault", nil)
     }
   }
 }

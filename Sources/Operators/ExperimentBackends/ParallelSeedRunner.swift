@@ -74,7 +74,7 @@ package enum ParallelSeedRunner {
         in: host, reading: ExperimentInputReader(host), openCommand: { _, _ in "" },
         simulate: { runSeededPlans($0, jobs: 1) }
       ) { plans, seeds in
-        if seeds.count * plans.flatMap(\.scenarios).count > 1_000 {
+        if seeds.count * plans.flatMap(\.scenarios).count(where: { !$0.isAdvisory }) > 1_000 {
           throw ExperimentError.badInput(
             "at a lab's prompt an experiment has 1000 runs at most; type it in your own terminal.")
         }

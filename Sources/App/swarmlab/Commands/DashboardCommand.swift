@@ -26,7 +26,12 @@ struct DashboardCommand: ParsableCommand {
       try LiveLabSession.prepareLab(folder, for: lesson)
     }
     CommandLineIO.printLine(address)
-    if !noOpen, CommandLineIO.isInteractive,
+    if !noOpen { try Self.openInBrowser(address) }
+  }
+
+  /// Does nothing without a terminal or a display.
+  static func openInBrowser(_ address: String) throws {
+    if CommandLineIO.isInteractive,
       let opener = DashboardCommand.opener.flatMap({ CommandLineIO.executablePath(of: $0) })
     {
       _ = try ChildProcess.spawn(opener, commandLine: [opener, address], fileDescriptors: [nil, nil, nil])

@@ -1,3 +1,5 @@
+import EngineTypes
+import LabClient
 import Applications
 import ArgumentParser
 import ClusterControl
@@ -18,36 +20,54 @@ struct ExperimentRunLabCreator {
   let plans: [ExperimentPlan]
   let lab: LabNameOption
 
-  func openScenarioAsLab(_ title: String, seed: UInt64) throws {
+  func openScenarioAsLab(_ title: String, seed: UInt64, replays: Bool) throws {
     let all = plans.flatMap { plan in plan.scenarios.map { (plan: plan, scenario: $0, title: plan.title(of: $0)) } }
     guard let (plan, scenario, _) = all.first(where: { $0.title == title }) else {
       throw ExperimentError.badInput(
         "--open: there is no scenario '\(title)'; there are: \(all.map(\.title).joined(separator: "; ")).")
     }
-    let backend = try InProcessBackend(plan, seed: seed, recorder: TraceRecorder(keepsLines: false))
-    var paused: Simulation?
-    let result = try plan.runScenario(scenario, seed: seed, on: backend) { paused = backend.simulation }
-    guard let paused else {
-      throw ExperimentError.badInput("--open: '\(title)' has no fault, drain or update to pause before.")
-    }
+    let run = try RunReplay(of: scenario, in: plan, seed: seed)
     let source = LabSource(plan, seed: seed) { folder, configuration in
       try LabOpener(folder, configuration, progress: { _ in }, remark: { CommandLineIO.writeError($0) })
-        .importHistory(of: paused)
+        .importHistory(of: run.start)
     }
     try LabUpCommand.parse(["--name=" + lab.name]).startLabServer(from: source) { _, _, _ in }
-    let program = CommandLineIO.program
+    let heading = "Lab \(lab.name) is seed \(seed) of \"\(title)\"".printable
+    if replays { try replay(run, heading: heading) } else { printSteps(of: run, heading: heading) }
+  }
+
+  private func command(_ verb: String, _ rest: String = "") -> String {
+    "\(CommandLineIO.program) \(verb)\(lab.nameArgument) \(rest)".trimmed()
+  }
+
+  private func replay(_ run: RunReplay, heading: String) throws {
+    let folder = try lab.existingLabFolder()
+    let address = try DashboardCommand.fetchDashboardURL(of: folder)
     CommandLineIO.printLine(
-      "Lab \(lab.name) is seed \(seed) of \"\(title)\", paused just before its fault. The run went on like this:"
-        .printable)
-    for step in result.performedSteps {
-      let tokens = step.command.split(separator: " ", maxSplits: 2)
-      let line =
-        tokens.count == 3 && tokens[0] == "swarmlab"
-        ? "\(program) \(tokens[1])\(lab.nameArgument) \(tokens[2])" : step.command
-      CommandLineIO.printLine("  \(line)\(step.time >= .seconds(1) ? "   # at \(step.time.tenths) s" : "")".printable)
+      "\(heading). The replay takes \(run.length.seconds) s at the clock's speed; Ctrl+C ends it.\nDashboard: \(address)"
+    )
+    try DashboardCommand.openInBrowser(address)
+    let control = try LabControlSocketClient(folder)
+    _ = try control.post("/clock/resume", [:])
+    try run.play(in: folder) { CommandLineIO.printLine("  at \($0.time.tenths) s: \($0.command)".printable) }
+    CommandLineIO.printLine(
+      "The run is over, and the lab goes on. The dashboard's timeline goes back to any moment of it.")
+  }
+
+  private func printSteps(of run: RunReplay, heading: String) {
+    CommandLineIO.printLine("\(heading), paused just before its fault. The run went on like this:")
+    var time = Duration.zero
+    for step in run.steps {
+      if step.time - time >= .milliseconds(200) {
+        CommandLineIO.printLine("  " + command("clock advance", "\((step.time - time).tenths)s"))
+        time = step.time
+      }
+      let words = step.command.split(separator: " ", maxSplits: 2).map(String.init)
+      CommandLineIO.printLine(
+        "  " + (words.count == 3 && words[0] == "swarmlab" ? command(words[1], words[2]) : step.command).printable)
     }
     CommandLineIO.printLine(
-      "`\(program) clock resume\(lab.nameArgument)` lets time pass, as docker commands need; `\(program) dashboard\(lab.nameArgument)` shows the swarm."
+      "`\(command("clock resume"))` lets time pass, as docker commands need; `\(command("dashboard"))` shows the swarm. With --replay, the steps are done for you."
     )
   }
 }

@@ -27,7 +27,8 @@ struct RunExperimentCommand: ParsableCommand {
       Infers what each service needs in order to answer, deploys the stack, and sends requests to every published port \
       and proxy route. It then runs these scenarios with several seeds: the loss of each node, of the leader and of \
       each zone; a lost node that comes back; a drain; a reboot of each node in turn; a partition; a killed task of \
-      each service; and a rolling update. Remedies are tried on a copy of the stack.
+      each service; and a rolling update. Remedies are tried on a copy of the stack. Three harder scenarios are \
+      reported too, and count with --strict.
 
       With --containers real, your own images run on your Docker engine, in real time. The report then shows where \
       they differ from what was inferred, and --describe prints the corrected description.
@@ -44,8 +45,14 @@ struct RunExperimentCommand: ParsableCommand {
   @OptionGroup var command: ExperimentRunOptions
   @Option(
     help: ArgumentHelp(
-      "Open the run of this scenario and --seed as a lab, paused just before the fault.", valueName: "scenario"))
+      "Open the run of this scenario and --seed as a lab, and watch it in the dashboard.", valueName: "scenario"))
   var open: String?
+  @Flag(
+    inversion: .prefixedNo,
+    help:
+      "With --open: repeat the run's faults at their times, or stay paused before the first. (default: replay on a terminal)"
+  )
+  var replay: Bool?
   @OptionGroup var lab: LabNameOption
   @Option(help: ArgumentHelp("Run the seeds as a job on the real swarm of this Docker context.", valueName: "context"))
   var on: String?
@@ -56,6 +63,7 @@ struct RunExperimentCommand: ParsableCommand {
 
   func validate() throws {
     if real.areWanted { try validateRealContainers() }
+    if replay != nil, open == nil { throw ValidationError("--replay needs --open SCENARIO.") }
     if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
       throw ValidationError("Give one of --open, --on and --backend.")
     }
@@ -85,7 +93,7 @@ struct RunExperimentCommand: ParsableCommand {
       if let open {
         return try ExperimentRunLabCreator(plans: command.makePlans(reading: input), lab: lab)
           .openScenarioAsLab(
-            open, seed: UInt64(command.seed))
+            open, seed: UInt64(command.seed), replays: replay ?? CommandLineIO.isInteractive)
       }
       let code = try runAndReport(in: host, reading: input)
       try CommandLineIO.throwIfOutputFailed()
@@ -118,6 +126,9 @@ struct RunExperimentCommand: ParsableCommand {
   {
     let runsPerSeed = plans.flatMap(\.scenarios).count
     let bar = ProgressBar(total: seeds.count * runsPerSeed)
+    if command.options.pairs, bar.total > 500 {
+      CommandLineIO.writeError("swarmlab: trying \(runsPerSeed) pairs in up to \(bar.total) runs.")
+    }
     defer { CommandLineIO.showProgress("") }
     if let on {
       let order = RunExperimentShardCommand.ExperimentJobInput(

@@ -64,7 +64,10 @@ package final class RealContainerExperiment {
   private static func run(
     _ scenario: FaultScenario, of plan: ExperimentPlan, seed: UInt64, on backend: any ExperimentBackend
   ) -> ScenarioResult {
-    do { return try plan.runScenario(scenario, seed: seed, on: backend, beforeFirstFault: {}) } catch {
+    do {
+      return try plan.runScenario(
+        scenario, from: SteadyState(of: plan, on: backend, seed: seed), seed: seed, on: backend)
+    } catch {
       return ScenarioResult(seed: seed, undecided: error.reason)
     }
   }

@@ -28,7 +28,7 @@ package final class RealProgramObserver {
   private static let stuckMargin: Duration = .minutes(1)
   private static let connectionLimit: Int = 1_000
 
-  init(of plan: ExperimentPlan) {
+  package init(of plan: ExperimentPlan) {
     servicesNeverStarted = Set(plan.services)
     for name in plan.probes.flatMap(plan.requiredServices) { serverPorts[name] = [] }
     for probe in plan.probes {

@@ -18,7 +18,7 @@ import SimKernel
 import SwarmStore
 import World
 
-/// A running lab with real containers, as an experiment measures it.
+/// A running lab, as an experiment measures it: one with real containers, or one in which a run is replayed.
 package final class RealContainerBackend: ExperimentBackend {
   private let lab: RunningLabBackend
   private let control: LabControlSocketClient

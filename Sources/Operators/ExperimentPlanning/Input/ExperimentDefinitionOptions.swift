@@ -86,6 +86,12 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
       "Leave out the scenarios of this name, such as 'lose manager*', or of this kind of event. Can be repeated.",
       valueName: "scenario"))
   var skip: [String] = []
+  @Flag(
+    help:
+      "Let the harder scenarios fail the run too: a store that is cut off, and a node lost without a registry or during an update."
+  )
+  var strict: Bool = false
+  @Flag(help: "Lose every pair of nodes, and say which pairs end the site.") package var pairs: Bool = false
 
   package init() {}
 
@@ -111,11 +117,15 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
     ]
     let machines = machineOptions.map { ("--" + $0.kind.rawValue, $0.texts) }
     let all = lists + machines + (numbers + texts).map { flag, value in (flag, value.map { [$0] } ?? []) }
-    return (file.map { [$0] } ?? []) + all.flatMap { flag, values in values.flatMap { [flag, $0] } }
+    let switches: [String] = [("--strict", strict), ("--pairs", pairs)].filter(\.1).map(\.0)
+    let options: [String] = all.flatMap { flag, values in values.flatMap { [flag, $0] } }
+    return (file.map { [$0] } ?? []) + options + switches
   }
 
   /// Returns a plan for each variant of the experiment.
-  package func makePlans(reading input: ExperimentInputReader, usesRealEngines isReal: Bool = false)
+  package func makePlans(
+    reading input: ExperimentInputReader, usesRealEngines isReal: Bool = false, usesRealContainers: Bool = false
+  )
     throws(ExperimentError)
     -> [ExperimentPlan]
   {
@@ -126,6 +136,7 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
       ExperimentSpec()
     ] {
       try apply(to: &spec)
+      spec.runsInRealTime = isReal || usesRealContainers
       if isReal,
         spec.machines.contains(where: {
           $0.daemonFlag.hasPrefix("--lab-arch") || $0.daemonFlag.hasPrefix("--lab-engine")
@@ -225,6 +236,11 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
       if rate != nil { spec.probes[index].rate = spec.rate }
       if timeout != nil { spec.probes[index].timeout = spec.timeout }
     }
+    if pairs, !(fault + skip + updateTo).isEmpty {
+      throw .badInput("--pairs brings its own scenarios; leave out --fault, --skip and --update-to.")
+    }
+    spec.triesPairs = pairs
+    spec.isStrict = strict || spec.isStrict
     spec.skippedScenarios += skip
     for text in maxOutageOn {
       guard let (name, limit) = text.splitOnce("="), let event = ScenarioEvent(rawValue: name) else {

@@ -12,7 +12,7 @@ package struct ExperimentFileParser {
   private static let keys: [String] = [
     "from", "engine-version", "cluster", "stacks", "env", "personas", "startup", "seeds", "for", "rate", "timeout",
     "image-lock", "probes", "thresholds",
-    "application", "ignore", "update-to", "scenarios", "skip", "variants",
+    "application", "ignore", "update-to", "scenarios", "skip", "strict", "variants",
   ]
 
   /// The experiment file's keys for which null means an empty list. This lets a variant clear the list. Null is ignored
@@ -77,6 +77,7 @@ package struct ExperimentFileParser {
           spec.corrections.append(try ServiceDescriptionOverride(ofService: service, entry))
         }
       case "ignore": spec.ignoredServices = try value.stringValues()
+      case "strict": spec.isStrict = try value.boolValue()
       case "skip": spec.skippedScenarios = try value.stringValues()
       case "update-to": spec.updateFiles = try value.stringValues().map(resolvePath)
       case "scenarios": spec.scenarios = try parseScenarios(value)

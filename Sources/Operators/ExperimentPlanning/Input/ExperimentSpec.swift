@@ -82,6 +82,12 @@ package struct ExperimentSpec: Sendable {
   package var outageLimits: SortedMap<ScenarioEvent, Duration> = [:]
   /// The scenarios to leave out: patterns for their names, or kinds of event.
   package var skippedScenarios: [String] = []
+  /// Whether the harder standard scenarios decide the verdict too.
+  package var isStrict: Bool = false
+  /// Whether every pair of nodes is lost, in place of other scenarios.
+  package var triesPairs: Bool = false
+  /// Whether the containers are real, so that a scenario takes minutes.
+  package var runsInRealTime: Bool = false
   package var seeds: Int?
   /// The user's corrections to the inferred description of the application.
   package var corrections: [ServiceDescriptionOverride] = []

@@ -23,6 +23,12 @@ package struct FaultScenario: Sendable {
     case temporaryNodeLoss
     /// Drains, reboots and activates each node in turn, waiting for the swarm to settle after each step.
     case rollingReboot
+    /// Cuts the node of this store off from the other nodes for a minute.
+    case isolateStore(String)
+    /// Takes a node down for a minute while no registry answers.
+    case nodeLossWithoutRegistry
+    /// Forces an update of every service, and takes the node of a new task down for a minute.
+    case nodeLossDuringUpdate
   }
 
   package enum Trigger: Sendable, Equatable {
@@ -98,6 +104,10 @@ package struct FaultScenario: Sendable {
   package var serviceToRecover: String?
   /// Whether the result also says which specs and tasks have changed.
   package var isDryRun: Bool = false
+  /// Whether the scenario is reported without deciding the verdict.
+  package var isAdvisory: Bool = false
+  /// The nodes that a scenario of `--pairs` loses.
+  package var pair: NodePair?
 
   package init(
     name: String, steps: [Step] = [], window: Duration? = nil, namesOneNode: Bool = false, isDryRun: Bool = false
@@ -140,8 +150,8 @@ extension FaultScenario.Action {
     let verbs = FaultParser.verbs.map(\.word)
     if tokens.first == "drain", tokens.count == 2 {
       self = .drain(tokens[1])
-    } else if verbs.contains(tokens.first ?? "") {
-      self = .fault(tokens)
+    } else if let verb = tokens.first.flatMap(FaultVerb.init(name:)) {
+      self = .fault([verb.word] + tokens.dropFirst())
     } else {
       throw FaultParser.ParseError(
         reason: "that is not a fault; there are \(verbs.joined(separator: ", ")) and `drain NODES`")

@@ -24,7 +24,7 @@ package enum ScenarioEvent: String, CaseIterable, Comparable, Sendable {
     case .drain: self = .drain
     case .rollingReboot: self = .reboot
     case .update, .deploy: self = .update
-    case .fault, .command, .docker: self = .other
+    case .fault, .command, .docker, .isolateStore, .nodeLossWithoutRegistry, .nodeLossDuringUpdate: self = .other
     }
   }
 }
@@ -56,7 +56,7 @@ extension ExperimentSpec {
       throw .badInput("there is no scenario '\(pattern)' to skip; there are: \(names.joined(separator: ", ")).")
     }
     let kept = scenarios.filter { scenario in !skippedScenarios.contains { isNamed(scenario, by: $0) } }
-    if kept.isEmpty { throw .badInput("every scenario is skipped; skip fewer.") }
+    if kept.allSatisfy(\.isAdvisory) { throw .badInput("every scenario is skipped; skip fewer.") }
     return kept
   }
 }

@@ -25,6 +25,12 @@ package struct ExperimentNodePlan: Sendable {
     /// Whether the node was down in the captured swarm, and is therefore powered off.
     package var isDown: Bool = false
 
+    package func isEquipped(like other: Node) -> Bool {
+      isManager == other.isManager && isDown == other.isDown && availability == other.availability
+        && labels == other.labels
+        && daemonArguments == other.daemonArguments
+    }
+
     var daemonArguments: [String] {
       flags + engineLabels.map { "--label=\($0)=\($1)" }
         + genericResources.map { "--node-generic-resource=\($0)=\($1)" }

@@ -1,3 +1,6 @@
+import ServiceReading
+import ImageCatalog
+import Applications
 import SimBase
 import World
 
@@ -31,6 +34,23 @@ extension ExperimentPlan {
       FaultScenario("kill a task of \($0)", .fault([FaultVerb.killTask.word, "one(\($0))"]))
     }
     return all + [rollingUpdate]
+  }
+
+  /// The scenarios whose harm can outlast their faults. In real time they run only if they count.
+  var harderScenarios: [FaultScenario] {
+    guard cluster.nodes.count(where: { !$0.isDown }) > 1, spec.isStrict || !spec.runsInRealTime else { return [] }
+    let stores = services.filter {
+      application[$0].state == .data && application[$0].isSingleWriter && restore?.idleServices.contains($0) != true
+    }
+    // Only on shared storage can a second task open the same data. One of the other stores stands for them all.
+    let shared = stores.filter { application[$0].storage == .shared }
+    var all = (shared.isEmpty ? stores.prefix(1) : shared[...]).map {
+      FaultScenario("cut off the node of \($0)", .isolateStore($0))
+    }
+    all.append(FaultScenario("a node is lost while the registry is down", .nodeLossWithoutRegistry))
+    all.append(FaultScenario("a node is lost during an update", .nodeLossDuringUpdate))
+    for index in all.indices { all[index].isAdvisory = !spec.isStrict }
+    return all
   }
 }
 

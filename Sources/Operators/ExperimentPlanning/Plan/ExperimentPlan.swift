@@ -203,7 +203,11 @@ package struct ExperimentPlan: Sendable {
   }
 
   private mutating func chooseScenarios() throws(ExperimentError) {
-    scenarios = spec.scenarios.isEmpty ? standardScenarios : spec.scenarios
+    if spec.triesPairs {
+      scenarios = try pairScenarios()
+      return
+    }
+    scenarios = spec.scenarios.isEmpty ? standardScenarios + harderScenarios : spec.scenarios
     if spec.scenarios.isEmpty, cluster.zoneKeys.isEmpty {
       gaps.append("no zone is lost, as the nodes have none: add --label 'worker1,manager1:zone=a' and so on")
     }

@@ -11,13 +11,15 @@ import World
 extension ExperimentReport {
   /// The maximum number of remedies that one experiment tests. Each test deploys the stack again.
   private static let trialLimit: Int = 24
-  /// The number of remedies that are simulated together. Each has its own copy of the plan in memory meanwhile.
-  private static let trialBatchSize: Int = 8
+  /// From this many like remedies on, they share a deployment.
+  private static let fewestSharingRemedies: Int = 4
+
+  private typealias Candidate = (causeIndex: Int, setup: RemedyTrial.Setup)
 
   /// Tries each remedy that changes a critical service, worst finding first, and drops those that do not help.
   package mutating func testRemedies(with simulate: PlanSimulator) {
     let candidates = causes.indices.filter { !causes[$0].finding.remedy.change.isEmpty && isCritical(causes[$0]) }
-    var batch: [(causeIndex: Int, setup: RemedyTrial.Setup)] = []
+    var batch: [Candidate] = []
     for (rank, index) in candidates.sorted(by: { causes[$1].finding.harm < causes[$0].finding.harm }).enumerated() {
       let finding = causes[index].finding
       let section = sections[causes[index].sectionIndex]
@@ -37,15 +39,13 @@ extension ExperimentReport {
       } else {
         causes[index].trial = .notTried(reason: "the stack file's `version` is too old for this setting.")
       }
-      if batch.count == Self.trialBatchSize { runTrials(exchange(&batch, with: []), with: simulate) }
     }
+    for group in groupsSharingDeployment(among: batch) { tryTogether(group, with: simulate) }
     runTrials(batch, with: simulate)
     testRecoveryCommands(with: simulate)
   }
 
-  private mutating func runTrials(_ batch: [(causeIndex: Int, setup: RemedyTrial.Setup)], with simulate: PlanSimulator)
-  {
-    tryTogether(batch.filter { $0.setup.changed.scenarios.first?.event == .reboot }, with: simulate)
+  private mutating func runTrials(_ batch: [Candidate], with simulate: PlanSimulator) {
     let batch = batch.filter { causes[$0.causeIndex].trial == nil }
     var results = simulate(batch.flatMap(\.setup.seededPlans))[...]
     for (index, setup) in batch {
@@ -56,24 +56,39 @@ extension ExperimentReport {
     }
   }
 
-  /// Tries one kind of remedy on several services in one run, since a rolling reboot is long and meets them all. A remedy
-  /// that does not help there is left for a trial of its own.
-  private mutating func tryTogether(
-    _ batch: [(causeIndex: Int, setup: RemedyTrial.Setup)], with simulate: PlanSimulator
-  ) {
-    guard let (firstIndex, first) = batch.first else { return }
-    let seeds = first.runs.map(\.seed)
-    let alike = batch.filter { index, setup in
-      causes[index].sectionIndex == causes[firstIndex].sectionIndex && setup.finding.kind == first.finding.kind
-        && Set(setup.runs.map(\.seed)) == Set(seeds)
+  /// Groups the remedies of one kind whose services share no entry point, so that none gets the credit for another. Two are
+  /// enough for a rolling reboot, which is long.
+  private func groupsSharingDeployment(among candidates: [Candidate]) -> [[Candidate]] {
+    var groups: [[Candidate]] = []
+    for candidate in candidates {
+      let own = candidate.setup
+      let fitting = groups.firstIndex { group in
+        group.allSatisfy { _, other in
+          other.finding.kind == own.finding.kind && other.original.spec.variant == own.original.spec.variant
+            && !other.finding.harm.entryPoints.contains(where: own.finding.harm.entryPoints.contains)
+        }
+      }
+      if let fitting { groups[fitting].append(candidate) } else { groups.append([candidate]) }
     }
-    guard alike.count > 1,
-      let plan = try? first.original.applyingRemedies(
-        of: alike.map(\.setup.finding), scenarios: first.changed.scenarios)
-    else { return }
-    let results = simulate(seeds.map { SeededPlan(plan, seed: $0) }).flatMap(\.self)
-    for (index, setup) in alike {
-      let trial = RemedyTrial(setup, results: results)
+    return groups.filter { $0.count >= Self.fewestSharingRemedies || $0.count { $0.setup.scenario.isSequence } > 1 }
+  }
+
+  /// Applies several remedies to one copy of the stack. One that does not help there is left for a trial of its own.
+  private mutating func tryTogether(_ group: [Candidate], with simulate: PlanSimulator) {
+    guard var plan = try? group[0].setup.original.applyingRemedies(of: group.map(\.setup.finding), scenarios: []) else {
+      return
+    }
+    let seeded = Set(group.flatMap { $0.setup.runs.map(\.seed) }).sorted().map { seed in
+      var names: Set<String> = []
+      let needed = group.map(\.setup).filter { $0.runs.contains { $0.seed == seed } }
+      plan.scenarios = needed.map(\.scenario).filter { names.insert($0.name).inserted }
+      return SeededPlan(plan, seed: seed)
+    }
+    let results = zip(seeded, simulate(seeded)).flatMap { zip($0.plan.scenarios.map(\.name), $1) }
+    for (index, setup) in group {
+      let own = results.filter { name, run in name == setup.scenario.name && setup.runs.contains { $0.seed == run.seed }
+      }
+      let trial = RemedyTrial(setup, results: own.map(\.1))
       if trial.hasHelped { causes[index].trial = trial }
     }
   }

@@ -43,6 +43,8 @@ package enum RemedyTrial {
       self.runs = Array(runs.prefix(RemedyTrial.seedLimit))
     }
 
+    var scenario: FaultScenario { changed.scenarios[0] }
+
     var seededPlans: [SeededPlan] { runs.map { SeededPlan(changed, seed: $0.seed) } }
   }
 
@@ -127,6 +129,6 @@ extension FaultScenario {
     case .drain: step.action = .drain(selector)
     default: return self
     }
-    return FaultScenario(name: name, steps: [step], window: window)
+    return FaultScenario(name: "\(name), aimed at \(service)", steps: [step], window: window)
   }
 }

@@ -223,6 +223,7 @@ extension ExperimentReport {
   var comparedSections: [Int] {
     sections.indices.filter {
       !plans[0].spec.scenarios.isEmpty || [.nodeLoss, .crash, .update].contains(sections[$0].scenario.event)
+        || plans[0].spec.isStrict && sections[$0].scenario.event == .other
     }
   }
 }

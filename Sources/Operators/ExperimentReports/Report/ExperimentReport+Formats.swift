@@ -31,6 +31,7 @@ extension ExperimentReport {
       "images": .array(imageLines.isEmpty ? [] : images), "imageAdvice": .string(imageAdvice),
       "notCovered": .stringArray(gaps),
       "engineVersionWarnings": .stringArray(engineVersionWarnings), "realPrograms": realPrograms?.json ?? [],
+      "harderScenarios": harderJSON, "pairs": .array(pairSurveys.flatMap(\.json)),
       "baseline": comparison?.json ?? .null,
       "contradictions": .array(contradictions.map { $0.contradiction.json.merging(["variant": .string($0.variant)]) }),
     ]
@@ -119,7 +120,7 @@ extension RemedyTrial {
 }
 
 extension ExperimentReport.ScenarioSection {
-  fileprivate var json: JSON {
+  var json: JSON {
     let probes = ports.map { row -> JSON in
       [
         "name": .string(row.name), "service": .string(row.service), "outageSeconds": row.outage.json,
@@ -139,6 +140,7 @@ extension ExperimentReport.ScenarioSection {
       "name": .string(title), "variant": .string(plan.spec.variant), "verdict": .string(verdict.rawValue),
       "reasons": .stringArray(breaches + [inconclusiveReason].compactMap { $0 }), "runs": .int(Int64(runs.count)),
       "worstSeed": worstRun.map { .int(Int64($0.seed)) } ?? .null, "probes": .array(probes), "services": .array(counts),
+      "leaderlessSeconds": leaderless.json, "runsWithoutQuorum": .int(Int64(runsWithoutQuorum)),
     ]
   }
 }

@@ -40,13 +40,13 @@ extension ExperimentReport {
       <h1>\(dryRun?.command.markupEscaped ?? "Will the stack survive?")</h1>
       <div class="verdict code\(verdict.exitCode)\(hasThreshold || verdict == .failed ? "" : " open")"><strong>\(verdictLine.markupEscaped)</strong>
       \(opening.joined())</div>
-      \(dryRun?.specListing.html ?? "")\(lists)<h2>The application</h2><div class="card">\(drawings.joined())</div>
+      \(dryRun?.specListing.html ?? "")\(pairSurveys.map { Self.tableHTML($0.table, note: $0.note) }.joined())\(lists)<h2>The application</h2><div class="card">\(drawings.joined())</div>
       <p class="legend">A solid line is needed for every request, and a dashed one is not.</p>
       <h2>Causes, worst first</h2>
       <p class="legend"><i class="up"></i>working <i class="short"></i>fewer replicas <i class="down"></i>down, or losing requests.
       The dots show the outage of each seed.</p>
       \(entries.isEmpty ? "<p>None.</p>" : "<ol>\(entries.joined())</ol>")\(Self.htmlListSection(title: "When a node came back", items: observationLines))
-      <h2>Measured</h2><p>\(measuredLine.markupEscaped)</p>\(tableHTML)
+      <h2>Measured</h2><p>\(measuredLine.markupEscaped)</p>\(Self.tableHTML(table, note: Self.tableNote))
       <details><summary>Timelines of all scenarios</summary>\(scenarios.joined(separator: "\n"))</details>
       \(Self.htmlListSection(title: "Why it cannot tell", items: verdict == .cannotTell ? conclusion.reasons : []))\(Self.htmlListSection(title: "Not measured", items: unmeasured))
       \(Self.htmlListSection(title: "Assumed", items: assumptions))\(Self.htmlListSection(title: "Images", items: imageLines + [imageAdvice]))\(Self.htmlListSection(title: "Not covered", items: minorGaps))
@@ -55,15 +55,15 @@ extension ExperimentReport {
       """
   }
 
-  private var tableHTML: String {
+  private static func tableHTML(_ table: [[String]], note: String) -> String {
+    if table.isEmpty { return "" }
     func htmlTableRow(_ cells: [String], cellTag tag: String) -> String {
       "<tr>\(cells.map { "<\(tag)>\($0.markupEscaped)</\(tag)>" }.joined())</tr>"
     }
-    let table = table
     let body = table.dropFirst().map { htmlTableRow($0, cellTag: "td") }.joined()
     return "<div class=\"card\" tabindex=\"0\">"
       + "<table><thead>\(htmlTableRow(table[0], cellTag: "th"))</thead><tbody>\(body)</tbody></table></div>"
-      + Self.htmlParagraphs([Self.tableNote])
+      + htmlParagraphs([note])
   }
 
   private static func htmlParagraphs(_ lines: [String]) -> String {

@@ -13,10 +13,15 @@ extension ExperimentReport {
       (["\(index + 1). **\(entry.title.markdownEscaped)**"] + entry.details.map { "   - " + $0.markdownEscaped })
         .joined(separator: "\n")
     }
-    var rows = table.map {
-      "| " + $0.map { $0.markdownEscaped.replacing("|", with: "\\|") }.joined(separator: " | ") + " |"
+    func markdownRows(of table: [[String]]) -> [String] {
+      var rows = table.map {
+        "| " + $0.map { $0.markdownEscaped.replacing("|", with: "\\|") }.joined(separator: " | ") + " |"
+      }
+      if let header = table.first { rows.insert("|" + String(repeating: "---|", count: header.count), at: 1) }
+      return rows
     }
-    rows.insert("|" + String(repeating: "---|", count: table[0].count), at: 1)
+    let rows = markdownRows(of: table)
+    let pairs: String = pairSurveys.map { markdownRows(of: $0.table).joined(separator: "\n") }.joined(separator: "\n\n")
     let opening = openingSentences.map { line -> String in
       guard dryRun != nil, let (text, command) = Self.splitStep(line) else { return markdownList([line]) }
       let isCode = !command.isEmpty && !command.contains("`")
@@ -25,7 +30,7 @@ extension ExperimentReport {
     let lists: [String] = extraLists().map { "### \($0.title)\n\n" + markdownList($0.lines) }
     let blocks: [String] = [
       "## " + verdictLine.markdownEscaped, dryRun == nil ? "" : headline.markdownEscaped,
-      opening.joined(separator: "\n"), dryRun?.specListing.markdown ?? "", lists.joined(separator: "\n\n"),
+      opening.joined(separator: "\n"), pairs, dryRun?.specListing.markdown ?? "", lists.joined(separator: "\n\n"),
       entries.isEmpty ? "" : "### Causes",
       entries.joined(separator: "\n"), "**Measured:** " + measuredLine.markdownEscaped,
       unmeasured.isEmpty ? "" : "**Not measured:**\n\n" + markdownList(unmeasured),

@@ -1,3 +1,4 @@
+import Harm
 import Applications
 import Causes
 import ExperimentPlanning
@@ -84,7 +85,10 @@ extension ExperimentReport {
     let isExplained = !wrong.isEmpty || noticedCauses.first.map { sections[$0.sectionIndex].verdict == .failed } == true
     let needsReasons = verdict == .cannotTell || verdict == .failed && !isExplained
     let reasons = needsReasons ? conclusion.reasons.prefix(Self.openingLimit - min(1, worst.count)) : []
-    let sentences = wrong + reasons + worst
+    let harder = advisorySections.compactMap { section, _ in
+      section.lastingHarms.first.map { "In \"\(section.title)\", \($0.loss.text)." }
+    }
+    let sentences: [String] = pairSurveys.map(\.sentence) + wrong + reasons + (worst.isEmpty ? harder : worst)
     return sentences.isEmpty
       ? ["No failure that was tried took the application down."] : Array(sentences.prefix(Self.openingLimit))
   }
@@ -160,6 +164,17 @@ extension ExperimentReport {
     func titledParagraph(_ title: String, items: [String], maxItems limit: Int = .max) -> [String] {
       let more = items.count > limit ? ["and \(items.count - limit) more in --format table"] : []
       return items.isEmpty ? [] : wrapLines("\(title): " + (items.prefix(limit) + more).joined(separator: "; ") + ".")
+    }
+    if !pairSurveys.isEmpty {
+      let answers = pairSurveys.flatMap {
+        [wrapLines($0.sentence), Self.alignedLines(of: $0.table), wrapLines($0.note)]
+      }
+      let reasons = verdict == .cannotTell ? conclusion.reasons.prefix(Self.openingLimit).flatMap { wrapLines($0) } : []
+      var footer =
+        titledParagraph("Wrong without any fault", items: contradictionLines(certain: true))
+        + titledParagraph("Not measured", items: unmeasured)
+      footer += [verdictLine] + reasons + ["--format table has the causes, and what was assumed."]
+      return Self.joined(answers + [footer])
     }
     let lists = extraLists(isBrief: true).map {
       [$0.title + ":"] + $0.lines.flatMap { wrapLines($0, firstIndent: "- ") }

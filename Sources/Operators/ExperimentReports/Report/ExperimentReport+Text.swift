@@ -41,6 +41,11 @@ extension ExperimentReport {
   static let tableNote: String =
     "Requests lost and the time to full strength are those of the worst seed. > marks an outage that did not end."
 
+  static func alignedLines(of table: [[String]]) -> [String] {
+    let widths = (table.first ?? []).indices.map { column in table.map { $0[column].count }.max() ?? 0 }
+    return table.map { zip($0, widths).map { $0.padded(to: $1) }.joined(separator: "   ").trimmed() }
+  }
+
   package var text: String {
     var parts = [
       ([headline] + (dryRun?.overview ?? comparison.map { startErrors + $0.notes } ?? [])).joined(separator: "\n")
@@ -49,11 +54,10 @@ extension ExperimentReport {
       lines.isEmpty ? [] : [([title] + lines).joined(separator: "\n  ")]
     }
     parts += formatList(title: SpecListing.title, lines: dryRun?.specListing.lines ?? [])
+    parts += pairSurveys.map(\.text)
     let table = table
     if table.count > 1 {
-      let widths = table[0].indices.map { column in table.map { $0[column].count }.max() ?? 0 }
-      let lines = table.map { zip($0, widths).map { $0.padded(to: $1) }.joined(separator: "   ").trimmed() }
-      parts += [(lines + [Self.tableNote]).joined(separator: "\n"), findingsText]
+      parts += [(Self.alignedLines(of: table) + [Self.tableNote]).joined(separator: "\n"), findingsText]
     }
     for list in extraLists() { parts += formatList(title: list.title, lines: list.lines) }
     parts +=

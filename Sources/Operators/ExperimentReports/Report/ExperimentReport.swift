@@ -115,6 +115,10 @@ package struct ExperimentReport {
   package let seeds: [UInt64]
   /// A section for each scenario, worst first.
   package internal(set) var sections: [ScenarioSection]
+  /// The scenarios that do not decide the verdict, each with the command that opens a run with lasting harm.
+  let advisorySections: [(section: ScenarioSection, command: String)]
+  /// The answer of `--pairs` for each variant.
+  let pairSurveys: [PairSurvey]
   /// All findings, in the order of the sections in which each was first seen.
   package var causes: [AggregatedFinding] = []
   /// What the real programs did; nil unless the experiment ran real containers.
@@ -130,9 +134,18 @@ package struct ExperimentReport {
   /// line that opens that run as a lab.
   package init(plans: [ExperimentPlan], results: [SeedResult], command: (String, UInt64) -> String) {
     let scenarios = plans.flatMap { plan in plan.scenarios.map { (plan, $0) } }
-    let unsorted = scenarios.enumerated().map { index, pair in
-      ScenarioSection(pair.1, of: pair.0, results.map { $0.runs[index] })
+    let all = scenarios.enumerated().compactMap { index, entry -> ScenarioSection? in
+      let runs = results.map { $0.runs[index] }.filter { $0.likeScenario == nil }
+      return runs.isEmpty ? nil : ScenarioSection(entry.1, of: entry.0, runs)
     }
+    advisorySections = all.filter(\.scenario.isAdvisory).map { section in
+      (section, section.lastingHarms.first.map { command(section.title, $0.seeds[0]) } ?? "")
+    }
+    pairSurveys = plans.indices.filter { plans[$0].spec.triesPairs }.map { index in
+      let start = plans[..<index].reduce(0) { $0 + $1.scenarios.count }
+      return PairSurvey(of: plans[index], results: results.map { Array($0.runs[start...]) })
+    }
+    let unsorted = all.filter { !$0.scenario.isAdvisory }
     let severities = unsorted.map(\.severity)
     sections = unsorted.indices.sorted {
       severities[$0] == severities[$1] ? $0 < $1 : severities[$1].lexicographicallyPrecedes(severities[$0])
@@ -223,6 +236,8 @@ package struct ExperimentReport {
           contradictionLines(certain: true).filter { line in !told.contains { $0.hasPrefix(line) } }
         ), ("Doubts", contradictionLines(certain: false)),
         (ExperimentPlan.engineVersionTitle, engineVersionWarnings),
+        ("Time without a leader", dryRun != nil && isBrief ? [] : leaderlessLines(isBrief: isBrief)),
+        (Self.harderTitle, harderLines(isBrief: isBrief)),
       ]
     return warnings.filter { !$0.1.isEmpty } + own
   }
@@ -329,6 +344,10 @@ extension ExperimentReport.ScenarioSection {
     }
     if undecided == nil, !runs.contains(where: \.hadEffect) {
       undecided = "the fault hit nothing: no message, packet or pull met it"
+      if case .fault(let words)? = scenario.steps.first?.action, words.first == FaultVerb.slowDisk.word {
+        undecided =
+          "the slow disk hit nothing, as an idle swarm writes nothing. Add a change, such as `; kill-task one(\(plan.services.first ?? "SERVICE"))`"
+      }
     }
     let criticalPorts = ports.filter { plan.probesByName[$0.name].map(plan.isCritical) ?? true }
     let thresholds = plan.spec.thresholds(for: scenario)

@@ -11,7 +11,7 @@ extension ExperimentReport.ScenarioSection {
     let rows = hurt.isEmpty ? Array((ports + services).prefix(1)) : hurt
     let timeline = 180.0...720.0
     let dots = 780.0...1_040.0
-    let bottom = rows.count * 20 + 2
+    let bottom = (rows.count + (run.leaderless.isEmpty ? 0 : 1)) * 20 + 2
     func xCoordinate(of value: Double, maximum whole: Double, in range: ClosedRange<Double>) -> Int {
       Int(range.lowerBound + (range.upperBound - range.lowerBound) * min(1, value / max(whole, 0.1)))
     }
@@ -19,13 +19,20 @@ extension ExperimentReport.ScenarioSection {
       xCoordinate(of: time.inSeconds, maximum: run.window.inSeconds, in: timeline)
     }
     var shapes: [String] = []
-    for (index, row) in rows.enumerated() {
-      let y = index * 20 + 4
-      func svgBars(for times: [Outage], cssClass kind: String) -> [String] {
-        times.map {
-          "<rect class=\"\(kind)\" x=\"\(xCoordinate(of: $0.start))\" y=\"\(y)\" width=\"\(max(2, xCoordinate(of: $0.end) - xCoordinate(of: $0.start)))\" height=\"14\"/>"
-        }
+    var y = rows.count * 20 + 4
+    func svgBars(for times: [Outage], cssClass kind: String) -> [String] {
+      times.map {
+        "<rect class=\"\(kind)\" x=\"\(xCoordinate(of: $0.start))\" y=\"\(y)\" width=\"\(max(2, xCoordinate(of: $0.end) - xCoordinate(of: $0.start)))\" height=\"14\"/>"
       }
+    }
+    if !run.leaderless.isEmpty {
+      shapes.append("<text x=\"0\" y=\"\(y + 11)\">the swarm's leader</text>")
+      shapes +=
+        svgBars(for: [Outage(start: .zero, end: run.window)], cssClass: "up")
+        + svgBars(for: run.leaderless, cssClass: "down")
+    }
+    for (index, row) in rows.enumerated() {
+      y = index * 20 + 4
       let measure = row.samples.first { $0.seed == run.seed }?.measure
       shapes.append("<text x=\"0\" y=\"\(y + 11)\">\(String(row.name.suffix(26)).markupEscaped)</text>")
       shapes +=

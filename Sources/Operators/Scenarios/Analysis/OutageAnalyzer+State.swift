@@ -82,6 +82,13 @@ extension OutageAnalyzer {
         evidence: "An update starts a second \(service.name) while the first still writes its data.",
         remedy: "Set `deploy.update_config.order: stop-first`.", change: .stopFirst)
     }
+    // Source: moby/swarmkit `restart.go` does not wait for the old task if its node is down.
+    if let entry = stackEntry(of: service), plan.cluster.eligibleNodeNames(for: entry).count == 1 {
+      return makeFinding(
+        .severalWriters, for: service,
+        evidence: "When its node came back, Swarm started a new \(service.name) there before the old one had stopped.",
+        remedy: "The overlap lasts seconds. To avoid it, drain the node before you reconnect it.")
+    }
     // Source: moby/swarmkit#1743.
     return makeFinding(
       .severalWriters, for: service,

@@ -29,18 +29,27 @@ extension ExperimentPlan {
   package func runScenario(
     _ scenario: FaultScenario, from steady: SteadyState, seed: UInt64, on backend: any ExperimentBackend
   ) -> ScenarioResult {
+    if let pair = scenario.pair, case let other = steady.representative(of: pair), other != pair,
+      scenarios.contains(where: { $0.pair == other })
+    {
+      var skipped = ScenarioResult()
+      skipped.seed = seed
+      skipped.likeScenario = other.scenarioName
+      return skipped
+    }
     do { return try ScenarioExecutor(scenario, of: self, from: steady, on: backend, seed: seed).run() } catch {
       return ScenarioResult(seed: seed, undecided: error.reason)
     }
   }
 
-  /// Deploys the stacks and runs one scenario, calling `beforeFirstFault` just before the first fault is injected.
-  package func runScenario(
-    _ scenario: FaultScenario, seed: UInt64, on backend: any ExperimentBackend, beforeFirstFault: @escaping () -> Void
+  /// Runs one scenario for a caller who follows it. `beforeFirstFault` gets the number of shell commands that have run.
+  package func followScenario(
+    _ scenario: FaultScenario, from steady: SteadyState, seed: UInt64, on backend: any ExperimentBackend,
+    beforeFirstFault: ((Int) -> Void)? = nil, onStep: ((ScenarioResult.PerformedStep) -> Void)? = nil
   ) throws(ExperimentError) -> ScenarioResult {
-    let run = ScenarioExecutor(
-      scenario, of: self, from: try SteadyState(of: self, on: backend, seed: seed), on: backend, seed: seed)
+    let run = ScenarioExecutor(scenario, of: self, from: steady, on: backend, seed: seed)
     run.beforeFirstFault = beforeFirstFault
+    run.onStep = onStep
     return try run.run()
   }
 }

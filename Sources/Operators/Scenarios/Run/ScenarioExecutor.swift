@@ -13,24 +13,25 @@ import World
 
 /// Performs the steps of a fault scenario on a stable cluster, and monitors the swarm until it is stable again.
 final class ScenarioExecutor {
-  /// Called once, just before the first step that is not a shell command.
-  var beforeFirstFault: (() -> Void)?
-  private let plan: ExperimentPlan
+  /// Called once, just before the first step that is not a shell command, with the number of steps so far.
+  var beforeFirstFault: ((Int) -> Void)?
+  var onStep: ((ScenarioResult.PerformedStep) -> Void)?
+  let plan: ExperimentPlan
   private let scenario: FaultScenario
-  private let steady: SteadyState
-  private let backend: any ExperimentBackend
-  private let seed: UInt64
-  private let monitor: ScenarioMonitor
+  let steady: SteadyState
+  let backend: any ExperimentBackend
+  let seed: UInt64
+  let monitor: ScenarioMonitor
   private var recorder: HarmRecorder
   private lazy var prompts: LabShellSessionPool = LabShellSessionPool(on: backend)
   private var performedSteps: [ScenarioResult.PerformedStep] = []
   private var skippedSteps: [String] = []
-  private var impact: ScenarioDisruptions = ScenarioDisruptions()
-  private var drained: Set<HostID> = []
+  var impact: ScenarioDisruptions = ScenarioDisruptions()
+  var drained: Set<HostID> = []
   /// The nodes that are drained or affected by a fault, to which the probes must not connect.
   private var victims: Set<HostID> = []
   /// The nodes that were not ready before the scenario.
-  private let absentNodes: Set<HostID>
+  let absentNodes: Set<HostID>
   /// Follows the swarm's specs and tasks; nil unless this is a dry run.
   private var tracker: SwarmChangeTracker?
   private var firstLeader: HostID?
@@ -38,23 +39,19 @@ final class ScenarioExecutor {
   /// which the fault will end.
   private var busyUntil: Duration = .zero
   /// Whether all scenario steps so far take effect immediately. If so, the run may end as soon as the swarm is stable.
-  private var hasOnlyImmediateEffects: Bool = true
+  var hasOnlyImmediateEffects: Bool = true
   /// Whether a scenario step other than a fault, such as a node drain or a service update, has affected the cluster.
   private var hadEffect: Bool = false
 
   /// The usual time for which the cluster is monitored after a scenario's last step. Monitoring ends sooner if the
   /// swarm is stable, and lasts longer if it is still recovering.
-  private static let usualWindow: Duration = .minutes(2)
+  static let usualWindow: Duration = .minutes(2)
   private static let longestRecovery: Duration = .minutes(15)
   private static let stablePeriod: Duration = .seconds(15)
   /// The time within which managers that have a quorum elect a leader, even after a split vote.
   private static let electionTime: Duration = .seconds(60)
-  /// How long a node stays down in the temporary node loss scenario. This is long enough for the swarm to replace the
-  /// node's tasks.
-  private static let nodeAbsence: Duration = .seconds(60)
-  private static let rebootTime: Duration = .seconds(20)
-  /// The time allowed for the swarm to stop a drained node's tasks and start their replacements.
-  private static let drainTime: Duration = .seconds(8)
+  /// The longest time for which a healed connection between managers waits for a retransmission.
+  private static let longestReconnection: Duration = .seconds(55)
 
   init(
     _ scenario: FaultScenario, of plan: ExperimentPlan, from steady: SteadyState, on backend: any ExperimentBackend,
@@ -137,7 +134,7 @@ final class ScenarioExecutor {
     return leader.flatMap(snapshot(at:))
   }
 
-  private func snapshot(at leader: HostID) -> SwarmStateSnapshot? {
+  func snapshot(at leader: HostID) -> SwarmStateSnapshot? {
     if let store = backend.store(ofLeader: leader) { return SwarmStateSnapshot(of: store, nodeNames: steady.nodeNames) }
     return try? SwarmStateSnapshot(on: backend, at: leader, nodeNames: steady.nodeNames)
   }
@@ -158,7 +155,7 @@ final class ScenarioExecutor {
       || since >= Self.longestRecovery
   }
 
-  private func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
+  func monitorCluster(until isDone: () -> Bool) throws(ExperimentError) {
     while !isDone() {
       monitor.startOrMoveProbes(avoiding: victims)
       try backend.advanceTime(until: backend.now + backend.samplingInterval)
@@ -205,7 +202,7 @@ final class ScenarioExecutor {
   // MARK: Steps
 
   private func performStep(_ step: FaultScenario.Step) throws(ExperimentError) {
-    if case .command = step.action {} else { beforeFirstFault.take()?() }
+    if case .command = step.action {} else { beforeFirstFault.take()?(performedSteps.count) }
     firstLeader = monitor.replicaCounts.leader ?? firstLeader
     do throws(ExperimentError) {
       switch step.action {
@@ -218,6 +215,9 @@ final class ScenarioExecutor {
       case .deploy(let successor): try deploy(successor.value)
       case .temporaryNodeLoss: try loseNodeTemporarily()
       case .rollingReboot: try rebootEachNode()
+      case .isolateStore(let service): try isolateNode(ofStore: service)
+      case .nodeLossWithoutRegistry: try loseNodeWithoutRegistry()
+      case .nodeLossDuringUpdate: try loseNodeDuringUpdate()
       }
     } catch {
       // A storm's fault may find its node down already.
@@ -228,8 +228,10 @@ final class ScenarioExecutor {
     }
   }
 
-  private func recordStep(_ command: String) {
-    performedSteps.append(ScenarioResult.PerformedStep(time: monitor.elapsed, command: command))
+  private func recordStep(_ command: String, repeatedBy action: FaultScenario.Action?) {
+    let step = ScenarioResult.PerformedStep(time: monitor.elapsed, command: command, action: action)
+    performedSteps.append(step)
+    onStep?(step)
   }
 
   private func parseFaults(_ arguments: [String]) throws(ExperimentError) -> [FaultParser.TimedFault] {
@@ -238,7 +240,7 @@ final class ScenarioExecutor {
     }
   }
 
-  private func injectFaults(_ arguments: [String]) throws(ExperimentError) {
+  func injectFaults(_ arguments: [String]) throws(ExperimentError) {
     let actions = try parseFaults(arguments)
     if let reason = FaultOutcome(of: actions, in: backend.faultContext).reason {
       throw .cannotTell("`\(arguments.joined(separator: " "))` changes nothing: \(reason)")
@@ -248,9 +250,13 @@ final class ScenarioExecutor {
       let line =
         FaultParser.commandText(for: action.fault, in: backend.faultContext)
         + (action.duration.map { " --for \($0)" } ?? "")
-      recordStep("swarmlab chaos " + line.replacing(" | ", with: " '|' "))
+      recordStep(
+        "swarmlab chaos " + line.replacing(" | ", with: " '|' "),
+        repeatedBy: .fault(line.split(separator: " ").map(String.init)))
       do { try backend.injectFault(action) } catch { throw .cannotTell("\(error)") }
-      busyUntil = max(busyUntil, monitor.elapsed + (action.duration ?? .zero))
+      busyUntil = max(
+        busyUntil,
+        monitor.elapsed + (action.duration.map { $0 + reconnectionTime(after: action.fault, lasting: $0) } ?? .zero))
       impact.recordFault(action.fault, selectors: action.selectors, in: backend.faultContext)
       switch action.fault {
       case .task(let fault, _, _, _) where !fault.isPersistent: hadEffect = true
@@ -260,12 +266,25 @@ final class ScenarioExecutor {
     }
   }
 
+  /// Returns how long after a fault's end a manager may come back and unseat the leader.
+  private func reconnectionTime(after fault: Fault, lasting duration: Duration) -> Duration {
+    let groups: [[HostID]] =
+      switch fault {
+      case .cut(let host): [[host]]
+      case .partition(let some, let others): [some, others]
+      default: [[]]
+      }
+    let splitsManagers =
+      plan.cluster.managers > 1 && groups.allSatisfy { $0.contains { $0.index < plan.cluster.managers } }
+    return splitsManagers && !plan.spec.runsInRealTime ? min(duration, Self.longestReconnection) : .zero
+  }
+
   /// Moves the probes away from the nodes that are affected by active faults or will be affected by `upcomingFaults`.
   private func moveProbesAway(from upcomingFaults: [Fault]) {
     victims = drained.union(absentNodes)
     for fault in backend.faultContext.activeFaults.map(\.fault) + upcomingFaults {
       switch fault {
-      case .task, .fullDisk, .skew: break
+      case .task, .fullDisk, .skew, .slowDisk, .slowLink, .lossyLink: break
       case .partition(let some, let others):
         func managerCount(in hosts: [HostID]) -> Int {
           hosts.count {
@@ -302,12 +321,12 @@ final class ScenarioExecutor {
     return leader.flatMap { victims.contains($0) && !drained.contains($0) ? nil : $0 } ?? monitor.observer
   }
 
-  private var busiestNode: String {
+  var busiestNode: String {
     let counts = steady.view.runningTaskCounts
     return backend.firstNodeNames.reversed().max { counts[$0, default: 0] < counts[$1, default: 0] } ?? ""
   }
 
-  private func drainNodes(matching selector: String?) throws(ExperimentError) {
+  func drainNodes(matching selector: String?) throws(ExperimentError) {
     let hosts = try parseFaults([FaultVerb.cut.word, selector ?? busiestNode]).flatMap(\.fault.hosts)
     drained.formUnion(hosts)
     moveProbesAway(from: [])
@@ -319,53 +338,16 @@ final class ScenarioExecutor {
     hadEffect = true
   }
 
-  private func setAvailability(_ availability: String, ofNode name: String) throws(ExperimentError) {
+  func setAvailability(_ availability: String, ofNode name: String) throws(ExperimentError) {
     let id = steady.nodeNames.first { $0.value == name }?.key ?? name
-    recordStep("swarmlab docker node update --availability \(availability) \(name)")
+    let line = "docker node update --availability \(availability) "
+    recordStep("swarmlab " + line + name, repeatedBy: .command(line + id))
     try plan.makeCLIHost(on: backend.makeEngineClient(at: manager)).runDocker([
       "node", "update", "--availability", availability, id,
     ])
   }
 
-  private func loseNodeTemporarily() throws(ExperimentError) {
-    let keepers = steady.replicas.keys.filter {
-      plan.application[$0].state == .data && plan.application[$0].storage == .node
-    }
-    let store = keepers.first { plan.application[$0].role.isStore } ?? keepers.first
-    let node = store.flatMap { steady.view.runningNodeNames(of: $0).first } ?? busiestNode
-    try injectFaults([plan.nodeLossVerb.word, node, "--for", Self.nodeAbsence.description])
-  }
-
-  /// Drains, reboots and reactivates the nodes one at a time, workers first, as an operator would when patching them.
-  private func rebootEachNode() throws(ExperimentError) {
-    impact.events.insert(.maintenance)
-    for (index, name) in backend.firstNodeNames.enumerated().reversed() where !absentNodes.contains(HostID(index)) {
-      let present = monitor.replicaCounts.leader.flatMap(snapshot(at:))
-      for service in steady.replicas.keys where present?.runningNodeNames(of: service) == [name] {
-        impact.drainedWithAllReplicas[service] = name
-      }
-      try drainNodes(matching: name)
-      try waitUntilSettled(atLeast: Self.drainTime)
-      try injectFaults([
-        plan.isReal ? FaultVerb.cut.word : FaultVerb.stop.word, name, "--for", Self.rebootTime.description,
-      ])
-      try waitUntilSettled(atLeast: Self.rebootTime + .seconds(2))
-      try setAvailability(plan.cluster.nodes[index].availability, ofNode: name)
-      try waitUntilSettled(atLeast: Self.drainTime)
-      drained = []
-    }
-  }
-
-  /// Waits for a time, and then until the swarm has a leader and no task is starting.
-  private func waitUntilSettled(atLeast duration: Duration) throws(ExperimentError) {
-    let earliest = monitor.elapsed + duration
-    try monitorCluster {
-      monitor.elapsed >= earliest && monitor.replicaCounts.leader != nil && !monitor.isProgressing
-        || monitor.elapsed >= earliest + Self.usualWindow
-    }
-  }
-
-  private func updateStack(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
+  func updateStack(to stack: ExperimentSpec.Stack?) throws(ExperimentError) {
     moveProbesAway(from: [])
     let host = plan.makeCLIHost(on: backend.makeEngineClient(at: manager))
     hadEffect = true
@@ -374,11 +356,14 @@ final class ScenarioExecutor {
       // A new version may begin to fail well after its update has completed.
       hasOnlyImmediateEffects = false
       recordStep(
-        "swarmlab docker stack deploy --detach \(stack.files.map { "-c " + $0 }.joined(separator: " ")) \(stack.name)")
+        "swarmlab docker stack deploy --detach \(stack.files.map { "-c " + $0 }.joined(separator: " ")) \(stack.name)",
+        repeatedBy: .update(stack))
       return try host.deploy(stack)
     }
     for name in steady.replicas.keys {
-      recordStep("swarmlab docker service update --detach --force \(name)")
+      recordStep(
+        "swarmlab docker service update --detach --force \(name)",
+        repeatedBy: name == steady.replicas.keys.first ? .update(nil) : nil)
       try host.runDocker(["service", "update", "--detach", "--force", name])
     }
   }
@@ -395,7 +380,7 @@ final class ScenarioExecutor {
 
   private func runPlannedCommand(_ command: PlannedDockerCommand) {
     moveProbesAway(from: [])
-    recordStep(scenario.name)
+    recordStep(scenario.name, repeatedBy: nil)
     let leader = firstLeader ?? manager
     let error = command.run(on: backend.makeEngineClient(at: leader))
     trackChanges(at: leader)
@@ -412,7 +397,7 @@ final class ScenarioExecutor {
   /// Runs a command line in the simulated shell of a surviving manager, while monitoring continues.
   private func runCommand(_ line: String) throws(ExperimentError) {
     moveProbesAway(from: [])
-    recordStep(line)
+    recordStep(line, repeatedBy: .command(line))
     let session = prompts.session(at: .node(backend.firstNodeNames[manager.index]))
     var outcome: (output: [UInt8], status: Int?)?
     backend.scheduler.startTask { outcome = session.runScript(line, timeout: Self.longestRecovery) }

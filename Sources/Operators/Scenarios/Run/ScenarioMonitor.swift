@@ -40,6 +40,7 @@ final class ScenarioMonitor {
   private(set) var lastLoss: Duration?
   /// For each service, the periods during which the service was down while a new task waited to pass its health check.
   private var healthWaits: [[Outage]]
+  private var leaderless: [Outage] = []
   private let backend: any ExperimentBackend
   private let steady: SteadyState
   private let began: Instant
@@ -158,6 +159,7 @@ final class ScenarioMonitor {
     let start = exchange(&recordedUntil, with: lastSample)
     let end = lastSample
     if start == end { return }
+    if replicaCounts.leader == nil { leaderless.appendOrExtendOutage(from: start, to: end) }
     for (index, count) in replicaCounts.services.enumerated() {
       if services[index].endsShort { services[index].shortages.appendOrExtendOutage(from: start, to: end) }
       if services[index].endsInOutage { services[index].outages.appendOrExtendOutage(from: start, to: end) }
@@ -202,6 +204,7 @@ final class ScenarioMonitor {
     var result = ScenarioResult()
     result.window = lastSample
     result.services = services
+    result.leaderless = leaderless
     result.gaps = steady.gaps
     result.unmeasured = steady.unmeasured
     try backend.advanceTime(until: backend.now + (steady.probes.map(\.timeout).max() ?? .zero))

@@ -10,9 +10,12 @@ package struct ScenarioResult: Sendable, Archivable {
   package struct PerformedStep: Sendable, Archivable {
     package var time: Duration = .zero
     package var command: String = ""
+    /// What repeats the step in a lab; nil if an earlier step's action does. It is not archived.
+    package var action: FaultScenario.Action?
 
     package init() {}
-    init(time: Duration, command: String) {
+    init(time: Duration, command: String, action: FaultScenario.Action?) {
+      self.action = action
       self.time = time
       self.command = command
     }
@@ -76,7 +79,11 @@ package struct ScenarioResult: Sendable, Archivable {
   package var skippedSteps: [String] = []
   /// The reason why the run is inconclusive; nil if it has a result.
   package var inconclusiveReason: String?
+  /// The scenario that was run in place of this one, as both lose nodes that are alike.
+  package var likeScenario: String?
   package var window: Duration = .zero
+  /// The periods in which no leader with a quorum could be reached.
+  package var leaderless: [Outage] = []
   package var hadEffect: Bool = false
   package var ports: [AvailabilityMeasurement] = []
   package var services: [AvailabilityMeasurement] = []
@@ -115,6 +122,8 @@ package struct ScenarioResult: Sendable, Archivable {
     a.field(&unmeasured)
     a.field(&skippedSteps)
     a.field(&harm)
+    a.field(&leaderless)
+    a.field(&likeScenario)
   }
 }
 

@@ -1,3 +1,4 @@
+import SwarmModel
 import Applications
 import Causes
 import ClusterControl
@@ -23,6 +24,8 @@ package struct SteadyState: Sendable {
   package private(set) var unmeasured: [String] = []
   private(set) var nodeNames: SortedMap<String, String> = [:]
   let view: SwarmStateSnapshot
+  /// For `--pairs`, the result of `likeNodes`. Real engines deploy anew for each scenario, so there it is empty.
+  private(set) var firstLikeNodes: [String: [String]] = [:]
 
   package static let timeout: Duration = .minutes(10)
   static let stablePeriod: Duration = .seconds(10)
@@ -48,7 +51,31 @@ package struct SteadyState: Sendable {
       return
     }
     let replicas = try Self.awaitReplicas(of: plan.services, on: backend, nodeNames: names)
+    let notes = try Self.awaitEndOfRestartWindows(of: plan, on: backend, nodeNames: names)
     try self.init(plan, replicas: replicas, nodeNames: names, on: backend, manager: Self.manager, seed: seed)
+    gaps += notes
+  }
+
+  /// Waits until Swarm has forgotten the restarts of the deployment, which count against `max_attempts`. Returns a report
+  /// line for each service for which that takes too long.
+  private static func awaitEndOfRestartWindows(
+    of plan: ExperimentPlan, on backend: any ExperimentBackend, nodeNames: SortedMap<String, String>
+  ) throws(ExperimentError) -> [String] {
+    let limited = plan.application.facts.values.map(\.service).filter { $0.spec.task.restart?.maxAttempts ?? 0 > 0 }
+    if limited.isEmpty { return [] }
+    let view = try SwarmStateSnapshot(on: backend, at: manager, nodeNames: nodeNames)
+    let longestWait = plan.spec.runsInRealTime ? timeout : ExperimentSpec.maxDuration
+    var wait = Duration.zero
+    var notes: [String] = []
+    for service in limited where view.tasks(of: service.name).contains(where: { !$0.isWanted && !$0.error.isEmpty }) {
+      if let window = service.spec.task.restart?.window, window > .zero, window <= longestWait {
+        wait = max(wait, window)
+      } else {
+        notes.append("the deployment has used some of the restart attempts of \(service.name), and they still count")
+      }
+    }
+    try backend.advanceTime(until: backend.now + wait)
+    return notes
   }
 
   /// Takes a swarm as it is, however degraded. What does not work before any fault is reported, and not measured.
@@ -77,6 +104,9 @@ package struct SteadyState: Sendable {
     gaps = alreadyDown + selection.gaps
     unmeasured = selection.unmeasured
     gaps += backend.unmodelled
+    if plan.spec.triesPairs, !plan.spec.runsInRealTime {
+      firstLikeNodes = likeNodes(of: plan, leader: backend.countReplicas(of: [], from: manager).leader)
+    }
   }
 
   /// Returns how long to wait before the first fault. The delay differs by seed, so that faults occur at different

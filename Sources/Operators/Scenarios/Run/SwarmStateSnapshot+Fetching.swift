@@ -10,6 +10,10 @@ extension SwarmStateSnapshot {
   init(on backend: any ExperimentBackend, at manager: HostID, nodeNames: SortedMap<String, String>)
     throws(ExperimentError)
   {
+    if let store = backend.store(ofLeader: manager) {
+      self.init(of: store, nodeNames: nodeNames)
+      return
+    }
     func list(_ path: String) throws(ExperimentError) -> [JSON] {
       try backend.callEngineAPI(method: "GET", path: path, at: manager).array ?? []
     }

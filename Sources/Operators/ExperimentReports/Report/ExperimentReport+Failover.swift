@@ -1,0 +1,88 @@
+import Applications
+import World
+import Causes
+import EngineTypes
+import ExperimentPlanning
+import Harm
+import Scenarios
+import SimBase
+
+/// The parts of a report on the harder scenarios, and on the time without a leader.
+extension ExperimentReport {
+  static let harderTitle: String = "Harder scenarios, which count only with --strict"
+
+  /// What outlasts the faults of the harder scenarios. Without `isBrief`, also their outages, and how to see a run.
+  func harderLines(isBrief: Bool) -> [String] {
+    advisorySections.flatMap { section, command -> [String] in
+      if section.runs.isEmpty {
+        return startFailure == nil ? ["\(section.title): cannot tell: \(section.inconclusiveReason ?? "")"] : []
+      }
+      let harms = section.lastingHarms
+      var told: Set<String> = []
+      let lines = harms.map { harm in
+        let explanation = [harm.finding?.evidence, harm.finding?.remedy.advice].compactMap(\.self).filter {
+          !$0.isEmpty && told.insert($0).inserted
+        }
+        let head =
+          "\(section.title): \(harm.loss.text) (\(harm.seeds.count) of \(formatCount(section.runs.count, noun: "seed")))."
+        return ([head] + explanation).joined(separator: " ")
+      }
+      let longest = section.worstRun?.longestOutage ?? .zero
+      if lines.isEmpty { return ["\(section.title): no lasting harm, and an outage of at most \(longest.tenths) s."] }
+      guard isBrief else { return lines + (command.isEmpty ? [] : ["See it: " + command]) }
+      let rest = harms.dropFirst(2).map(\.loss.text)
+      return lines.prefix(2) + (rest.isEmpty ? [] : ["\(section.title), also: \(rest.joined(separator: "; "))."])
+    }
+  }
+
+  var harderJSON: JSON {
+    .array(
+      advisorySections.map { section, command in
+        let harms = section.lastingHarms.map { harm -> JSON in
+          [
+            "kind": .string(harm.loss.kind.rawValue), "service": .string(harm.loss.service),
+            "text": .string(harm.loss.text),
+            "seeds": .array(harm.seeds.map { .int(Int64($0)) }), "cause": harm.finding?.cause.json ?? .null,
+            "remedy": .string(harm.finding?.remedy.advice ?? ""),
+          ]
+        }
+        return section.json.merging(["lastingHarm": .array(harms), "command": .string(command)])
+      })
+  }
+
+  /// A line for each scenario that leaves the swarm without a leader, the longest first.
+  func leaderlessLines(isBrief: Bool) -> [String] {
+    let affected = sections.filter { $0.leaderless.max > 0 }.sorted { $0.leaderless.median > $1.leaderless.median }
+    let lines = affected.map { section in
+      let endless = section.runsWithoutQuorum
+      let times = section.leaderless
+      let length =
+        endless > 0
+        ? "for good, in \(endless) of \(formatCount(section.runs.count, noun: "seed"))"
+        : "\(times.median.tenths) s"
+          + (section.runs.count > 1 ? " in the median, and at most \(times.max.tenths) s" : "")
+      return "\(section.title): \(length)"
+    }
+    let limit = isBrief ? 2 + plans.count : lines.count
+    return Array(lines.prefix(limit))
+  }
+}
+
+extension ExperimentReport.ScenarioSection {
+  /// The seconds without a leader, summed over each run.
+  var leaderless: Percentiles { Percentiles(runs.map(\.leaderless.length.inSeconds)) }
+
+  var runsWithoutQuorum: Int { runs.count { $0.harm.contains(.quorumLost, of: "") } }
+
+  /// Each loss that outlasts a run, the worst first, with the seeds that show it and its cause.
+  var lastingHarms: [(loss: Loss, seeds: [UInt64], finding: ExperimentFinding?)] {
+    let lossesByRun = runs.map(\.lastingLosses)
+    return HarmRecord(lossesByRun.flatMap(\.self)).losses.filter { !plan.application.ignored.contains($0.service) }.map
+    { loss in
+      let showing = zip(runs, lossesByRun).filter { $1.contains(where: loss.isLike) }.map(\.0)
+      let findings = showing.flatMap(\.findings).filter { $0.service == loss.service }
+      let ofTasks = findings.first { [.notRestarted, .tasksFail, .noCapacity].contains($0.kind) }
+      return (loss, showing.map(\.seed), findings.first { $0.cause.explains(loss) } ?? ofTasks)
+    }
+  }
+}
