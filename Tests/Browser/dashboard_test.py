@@ -112,6 +112,12 @@ class Failures(Stage):
         self.click("Now")
         self.shows("#services", "web")
 
+    def test_the_menu_delays_a_link_and_a_disk(self):
+        for node, item in [("worker1", "Delay link"), ("manager2", "Delay disk")]:
+            self.page.get_by_role("button", name=f"Actions for {node}").click()
+            self.page.get_by_role("menuitem", name=item).click()
+            self.shows(f"#truth [data-place={node}]", "slow")
+
     def test_a_menu_survives_a_redraw_and_works_with_the_keyboard(self):
         button = self.page.get_by_role("button", name="Actions for worker1")
         button.click()

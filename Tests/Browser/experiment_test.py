@@ -9,10 +9,10 @@ from stage import ROOT, Stage, browser
 
 
 class ExperimentStage(Stage):
-    def open_report(self, *words, width=1200):
+    def open_report(self, *words, width=1200, stack="shop.stack.yml"):
         """Opens the report on the example stack. A request for anything else fails the test."""
         path = self.enterContext(tempfile.TemporaryDirectory()) + "/report.html"
-        command = ["swarmlab", "experiment", "-c", "shop.stack.yml", "--html", path, *words]
+        command = ["swarmlab", "experiment", "-c", stack, "--html", path, *words]
         program = os.environ["SWARMLAB"]
         subprocess.run(command, executable=program, cwd=ROOT / "labs", stdout=subprocess.DEVNULL, check=False)
         context, requests = browser().new_context(viewport={"width": width, "height": 860}), []

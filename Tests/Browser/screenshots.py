@@ -2,7 +2,9 @@
 
 import io
 import os
+import pathlib
 import re
+import tempfile
 import unittest
 
 from experiment_test import ExperimentStage
@@ -74,6 +76,16 @@ class Screenshots(ExperimentStage, PresenterStage):
         faults = ["power-cut leader", "power-cut node-of(s_db.1)", "drain node-of(s_api.1)", "kill-task s_db"]
         self.open_report("--seeds", "30", "--max-outage", "30s", *(f"--fault={fault}" for fault in faults))
         self.shoot("experiment")
+
+    def test_heartbeat(self):
+        folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        guide = (ROOT / "docs/guides/design-a-swarm-that-survives.md").read_text()
+        for name, text in re.findall(r'(?s)title="(\S+)"\n(.*?)```', guide):
+            (folder / name).write_text(text)
+        self.open_report(folder / "heartbeats.yml", "--seeds", "3", "--for", "100s", stack=folder / "stack.yml")
+        timelines = self.page.locator("details", has_text="Timelines")
+        timelines.locator("summary").click()
+        timelines.screenshot(path=ROOT / "docs/pictures/heartbeat.png")
 
     def test_partition(self):
         self.up()

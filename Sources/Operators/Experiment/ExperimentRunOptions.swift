@@ -22,8 +22,8 @@ package struct ExperimentRunOptions: ParsableArguments {
     parsing: .unconditional,
     help: "The number of runs at the same time. (default: one for each core, or with --on for each node)")
   package var jobs: Int?
-  @OptionGroup var reports: ReportOptions
-  @OptionGroup package var gate: GateOptions
+  @OptionGroup(title: "Report options") var reports: ReportOptions
+  @OptionGroup(title: "Comparison options") package var gate: GateOptions
   @Flag(help: "Print what was inferred about the application as an experiment file, and run no scenario.")
   var describe: Bool = false
   @ArgumentParser.Option(

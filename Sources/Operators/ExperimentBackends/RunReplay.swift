@@ -1,11 +1,11 @@
-import InProcessBackend
-import Simulation
 import ClusterControl
 import Experiment
 import ExperimentPlanning
+import InProcessBackend
 import LabStore
 import Scenarios
 import SimBase
+import Simulation
 
 /// One run of an experiment, to be repeated in a running lab.
 package struct RunReplay {

@@ -48,6 +48,6 @@ import Testing
     let report = try report(traefik: "v3", on: "29")
     #expect(report.verdict == .passed)
     #expect(report.unmeasured.isEmpty)
-    #expect(report.extraLists().isEmpty)
+    #expect(report.extraLists().map(\.title) == ["Time without a leader"])
   }
 }

@@ -157,7 +157,7 @@ package struct DryRunCommandLine: Sendable {
     }
     shownWords = ["chaos"] + arguments.map(\.shellWord)
     let verbs = FaultParser.verbs.map(\.word)
-    if arguments.contains(where: verbs.contains) || ownArguments.contains("--help") { return }
+    if arguments.contains(where: { FaultVerb(name: $0) != nil }) || ownArguments.contains("--help") { return }
     throw .badInput("`\(text)` is not a fault; there are \(verbs.joined(separator: ", ")).")
   }
 

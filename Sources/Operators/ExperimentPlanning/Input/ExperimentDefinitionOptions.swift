@@ -25,22 +25,7 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
     name: .shortAndLong,
     help: ArgumentHelp("A variable for the stack files. Can be repeated.", valueName: "name=value"))
   var env: [String] = []
-  @Option(parsing: .unconditional, help: "The number of managers. (default: 3)") var managers: Int?
-  @Option(parsing: .unconditional, help: "The number of workers. (default: 3)") var workers: Int?
-  @Option(
-    help: ArgumentHelp(
-      "A node label, such as 'worker1,manager1:zone=a'. Can be repeated.", valueName: "nodes:key=value"))
-  var label: [String] = []
-  @Option(
-    parsing: .unconditionalSingleValue,
-    help: ArgumentHelp("The CPUs of all or some nodes. Can be repeated. (default: 2)", valueName: "[nodes:]count"))
-  var cpus: [String] = []
-  @Option(help: ArgumentHelp("Their memory, such as 512M or 8G. (default: 23.5G)", valueName: "[nodes:]size"))
-  var memory: [String] = []
-  @Option(help: ArgumentHelp("Their architecture, amd64 or arm64. (default: amd64)", valueName: "[nodes:]name"))
-  var arch: [String] = []
-  @Option(help: ArgumentHelp("Their version of Docker, 28.5 or 29.7. (default: 28.5)", valueName: "[nodes:]version"))
-  var engineVersion: [String] = []
+  @OptionGroup(title: "Node options") var nodes: ExperimentNodeOptions
   @Option(
     help: ArgumentHelp(
       "How long stand-ins, or one image, take to start listening. Can be repeated. (default: 2s)",
@@ -96,15 +81,11 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
   package init() {}
 
   /// Whether any flag is set that applies only to a simulated cluster.
-  package var describesSimulation: Bool { !(cpus + memory + startup).isEmpty || personas != nil }
-
-  private var machineOptions: [(kind: MachineSetting.Kind, texts: [String])] {
-    [(.cpus, cpus), (.memory, memory), (.architecture, arch), (.engineVersion, engineVersion)]
-  }
+  package var describesSimulation: Bool { !(nodes.cpus + nodes.memory + startup).isEmpty || personas != nil }
 
   /// The options as command-line arguments, to pass to another process or to show to the user.
   package var arguments: [String] {
-    let numbers = [("--managers", managers), ("--workers", workers), ("--rate", rate)].map {
+    let numbers = [("--managers", nodes.managers), ("--workers", nodes.workers), ("--rate", rate)].map {
       ($0, $1.map { String($0) })
     }
     let texts = [
@@ -112,10 +93,10 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
       ("--max-outage", maxOutage), ("--max-lost", maxLost), ("--image-lock", imageLock),
     ]
     let lists = [
-      ("-c", composeFiles), ("--env", env), ("--label", label), ("--startup", startup), ("--fault", fault),
+      ("-c", composeFiles), ("--env", env), ("--label", nodes.label), ("--startup", startup), ("--fault", fault),
       ("--update-to", updateTo), ("--ignore", ignore), ("--max-outage-on", maxOutageOn), ("--skip", skip),
     ]
-    let machines = machineOptions.map { ("--" + $0.kind.rawValue, $0.texts) }
+    let machines = nodes.machineOptions.map { ("--" + $0.kind.rawValue, $0.texts) }
     let all = lists + machines + (numbers + texts).map { flag, value in (flag, value.map { [$0] } ?? []) }
     let switches: [String] = [("--strict", strict), ("--pairs", pairs)].filter(\.1).map(\.0)
     let options: [String] = all.flatMap { flag, values in values.flatMap { [flag, $0] } }
@@ -163,7 +144,7 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
   /// Overrides a spec's settings with those of the flags.
   package func apply(to spec: inout ExperimentSpec) throws(ExperimentError) {
     spec.capturedFile = from ?? spec.capturedFile
-    if spec.capturedFile != nil, managers != nil || workers != nil || spec.hasNodeCounts {
+    if spec.capturedFile != nil, nodes.managers != nil || nodes.workers != nil || spec.hasNodeCounts {
       throw .badInput("a captured swarm has its own nodes; leave out the numbers of managers and workers.")
     }
     try applyClusterOptions(to: &spec)
@@ -173,15 +154,15 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
 
   private func applyClusterOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
     spec.managers =
-      try Self.validateRange(of: managers, flag: "--managers", in: ExperimentSpec.managerCounts) ?? spec.managers
+      try Self.validateRange(of: nodes.managers, flag: "--managers", in: ExperimentSpec.managerCounts) ?? spec.managers
     spec.workers =
-      try Self.validateRange(of: workers, flag: "--workers", in: ExperimentSpec.workerCounts) ?? spec.workers
-    for (kind, texts) in machineOptions {
+      try Self.validateRange(of: nodes.workers, flag: "--workers", in: ExperimentSpec.workerCounts) ?? spec.workers
+    for (kind, texts) in nodes.machineOptions {
       do { spec.machines += try texts.map { try MachineSetting(kind, option: $0) } } catch {
         throw .badInput("\(error)")
       }
     }
-    for text in label {
+    for text in nodes.label {
       guard let match = text.wholeMatch(of: /([^:=]+)[:=]([^=]+)=(.*)/) else {
         throw .badInput("--label \(text): write the nodes first, as in 'worker1,worker2:zone=a' or 'worker*:disk=ssd'.")
       }

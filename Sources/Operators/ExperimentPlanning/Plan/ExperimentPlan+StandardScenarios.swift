@@ -1,6 +1,6 @@
-import ServiceReading
-import ImageCatalog
 import Applications
+import ImageCatalog
+import ServiceReading
 import SimBase
 import World
 

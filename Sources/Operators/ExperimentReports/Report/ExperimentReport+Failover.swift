@@ -1,11 +1,11 @@
 import Applications
-import World
 import Causes
 import EngineTypes
 import ExperimentPlanning
 import Harm
 import Scenarios
 import SimBase
+import World
 
 /// The parts of a report on the harder scenarios, and on the time without a leader.
 extension ExperimentReport {

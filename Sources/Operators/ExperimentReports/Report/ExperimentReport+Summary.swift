@@ -1,7 +1,7 @@
-import Harm
 import Applications
 import Causes
 import ExperimentPlanning
+import Harm
 import ImageCatalog
 import LabFiles
 import OSSupport
@@ -88,7 +88,7 @@ extension ExperimentReport {
     let harder = advisorySections.compactMap { section, _ in
       section.lastingHarms.first.map { "In \"\(section.title)\", \($0.loss.text)." }
     }
-    let sentences: [String] = pairSurveys.map(\.sentence) + wrong + reasons + (worst.isEmpty ? harder : worst)
+    let sentences: [String] = pairSurveys.map(\.answer) + wrong + reasons + (worst.isEmpty ? harder : worst)
     return sentences.isEmpty
       ? ["No failure that was tried took the application down."] : Array(sentences.prefix(Self.openingLimit))
   }
@@ -167,7 +167,7 @@ extension ExperimentReport {
     }
     if !pairSurveys.isEmpty {
       let answers = pairSurveys.flatMap {
-        [wrapLines($0.sentence), Self.alignedLines(of: $0.table), wrapLines($0.note)]
+        [wrapLines($0.answer), Self.alignedLines(of: $0.table), wrapLines($0.note)]
       }
       let reasons = verdict == .cannotTell ? conclusion.reasons.prefix(Self.openingLimit).flatMap { wrapLines($0) } : []
       var footer =

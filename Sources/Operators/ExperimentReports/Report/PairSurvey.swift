@@ -64,7 +64,7 @@ struct PairSurvey {
     return text.isEmpty ? nil : (!(run.ports.isEmpty ? services : ports).isEmpty || !emptied.isEmpty, text)
   }
 
-  var sentence: String {
+  var answer: String {
     let fatal = Dictionary(grouping: outcomes.filter(\.endsSite), by: \.pair)
     let certainCount = fatal.values.count { $0.flatMap(\.seeds).count == seedCount }
     let otherCount = Set(outcomes.map(\.pair)).count - fatal.count
@@ -105,7 +105,7 @@ struct PairSurvey {
   }
 
   var text: String {
-    ([sentence, ExperimentReport.alignedLines(of: table).joined(separator: "\n"), note].filter { !$0.isEmpty }).joined(
+    ([answer, ExperimentReport.alignedLines(of: table).joined(separator: "\n"), note].filter { !$0.isEmpty }).joined(
       separator: "\n\n")
   }
 

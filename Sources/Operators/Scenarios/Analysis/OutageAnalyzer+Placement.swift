@@ -86,6 +86,8 @@ extension OutageAnalyzer {
     else {
       return nil
     }
+    // In a blackout, no constraint is to blame.
+    if !impact.events.contains(.maintenance), impact.lostNodes.count == plan.cluster.nodes.count { return nil }
     let eligible = plan.cluster.eligibleNodeNames(for: entry)
     let wereAllLost =
       impact.events.contains(.maintenance) ? eligible.count == 1 : impact.lostNodes.isSuperset(of: eligible)

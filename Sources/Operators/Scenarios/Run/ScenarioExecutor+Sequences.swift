@@ -1,9 +1,9 @@
-import ClusterControl
-import ImageCatalog
-import ServiceReading
 import Applications
+import ClusterControl
 import ExperimentPlanning
 import Harm
+import ImageCatalog
+import ServiceReading
 import SimBase
 import SimKernel
 import SwarmModel

@@ -1,4 +1,3 @@
-import SwarmModel
 import Applications
 import Causes
 import ClusterControl
@@ -9,6 +8,7 @@ import Shell
 import SimBase
 import SimKernel
 import SimServers
+import SwarmModel
 
 /// The deployed and stable state of an experiment's stacks, from which every scenario starts.
 package struct SteadyState: Sendable {

@@ -219,9 +219,15 @@ extension LabModel {
 
   private mutating func toggleSlowNode(_ action: WalkAction) -> [String]? {
     guard let node = runningNode(action) else { return nil }
-    if state.facts.removeValue(forKey: "slow \(node)") != nil { return ["swarmlab chaos heal \(node)"] }
-    state.facts["slow \(node)"] = ""
-    return ["swarmlab chaos slow \(node) 2ms"]
+    let active = state.facts.keys.filter { $0.hasPrefix("fault ") && $0.contains(" \(node) ") }
+    for key in active { state.facts[key] = nil }
+    if !active.isEmpty { return ["swarmlab chaos heal \(node)"] }
+    let others =
+      state.workers.contains(node)
+      ? ["slow-link \(node) manager1 2ms", "lossy-link \(node) manager1 1%"] : ["slow-disk \(node) 2ms"]
+    let fault = (["slow \(node) 2ms"] + others)[chosenBy: action.variant]
+    state.facts["fault \(fault)"] = ""
+    return ["swarmlab chaos \(fault)"]
   }
 
   /// Upgrades a node to Docker 29, or downgrades it again.
