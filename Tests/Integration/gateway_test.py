@@ -126,6 +126,17 @@ class GatewayTests(unittest.TestCase):
         self.assertEqual(self.swarmlab("down").returncode, 0)
         self.assertEqual(self.process.wait(PATIENCE), 0)
 
+    def test_other_commands_print_its_link_and_it_opens_a_published_port(self):
+        with socket.create_server(("127.0.0.1", 0)) as free:
+            port = free.getsockname()[1]
+        self.up("--workers", "0", "--publish", str(port))
+        self.assertEqual(self.swarmlab("dashboard").stdout.strip(), self.url)
+        self.assertIn("without a key", self.log)
+        self.swarmlab("docker", "service", "create", "-d", "-p", f"{port}:80", "nginx")
+        self.swarmlab("clock", "advance", "20s")
+        with request(f"http://127.0.0.1:{port}/") as response:
+            self.assertIn(b"Welcome to nginx", response.read())
+
     def test_a_bad_address_is_refused_and_makes_no_lab(self):
         for words in ["--listen nowhere", "--docker-port 2376", "--listen 127.0.0.1 --docker-port 70000",
                       "--listen 127.0.0.1 --docker-port ../x=1", "--listen 127.0.0.1 --docker-port 2375",

@@ -13,29 +13,30 @@ enum BuiltInProgramSymlinks {
   /// `swarmlab` after the lab's symbolic links are deleted.
   static let ownFolder: String = Files.parentFolder(of: CommandLineIO.executable)
 
-  /// Creates symbolic links to the built-in docker and docker-compose in the lab's folder, unless the real programs are
+  /// Creates wrappers for docker and docker-compose, which run the built-in programs unless the real ones are
   /// installed. A link to the built-in docker-machine is always created, because the real one would create machines
   /// outside the lab.
   static func createLinks(in folder: LabFolder) throws {
     let bin = folder.shellPath + "/bin"
     try createOpenSSHLinks(in: bin)
     try link("docker-machine", in: bin)
-    try link("docker-compose", in: bin, if: !CommandLineIO.hasProgram("docker-compose"))
     try link(
       "swarmlab", in: bin, if: CommandLineIO.hasProgram("swarmlab") || !CommandLineIO.executable.hasSuffix("/swarmlab"))
-    // A shell inside another one has the wrapper on its PATH.
-    let docker = CommandLineIO.executablePath(of: "docker", outside: folder.folders.state)
-    guard let docker, !CommandLineIO.hasDockerPlugin("compose") else {
-      return try link("docker", in: bin, if: docker == nil)
+    let builtIn = folder.shellPath + "/built-in"
+    try Files.makeFolder(builtIn)
+    for program in ["docker", "docker-compose"] {
+      try link(program, in: builtIn)
+      // A shell inside another one has the wrappers on its PATH.
+      let path = CommandLineIO.executablePath(of: program, outside: folder.folders.state) ?? "\(builtIn)/\(program)"
+      var lines = ["#!/bin/sh", UseContextInShellCommand.wrapperLines]
+      if program == "docker", !CommandLineIO.hasDockerPlugin("compose") {
+        lines.append(#"if [ "$1" = compose ]; then exec \#((builtIn + "/docker").shellQuoted) "$@"; fi"#)
+      }
+      let script = (lines + [#"exec \#(path.shellQuoted) "$@""#, ""]).joined(separator: "\n")
+      try replace("\(bin)/\(program)") {
+        try Files.write(Array(script.utf8), to: $0, flushesToDisk: false, mode: 0o755)
+      }
     }
-    // The user's docker has no Compose plugin, so a wrapper sends only `docker compose` to the built-in one.
-    let script = """
-      #!/bin/sh
-      if [ "$1" = compose ]; then shift; exec \(CommandLineIO.executable.shellQuoted) docker compose "$@"; fi
-      exec \(docker.shellQuoted) "$@"
-
-      """
-    try replace(bin + "/docker") { try Files.write(Array(script.utf8), to: $0, flushesToDisk: false, mode: 0o755) }
   }
 
   static func createOpenSSHLinks(in bin: String) throws {

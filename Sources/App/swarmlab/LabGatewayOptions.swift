@@ -14,6 +14,11 @@ struct LabGatewayOptions: ParsableArguments {
       "With --listen: serve a node's Engine API on this port, to clients with the lab's certificate. Can be repeated. "
         + "(default node: the first)", valueName: "[node=]port"))
   var dockerPort: [String] = []
+  @Option(
+    help: ArgumentHelp(
+      "With --listen: open this published TCP port to everyone who reaches that address, without a key. Can be repeated.",
+      valueName: "port"))
+  var publish: [UInt16] = []
 
   var address: ListenAddress? { listen.flatMap { ListenAddress($0) } }
   var dockerPorts: [(node: String?, port: Int)] { dockerPort.compactMap(Self.parsePort) }
@@ -21,6 +26,13 @@ struct LabGatewayOptions: ParsableArguments {
   func validate() throws {
     if let listen, address == nil {
       throw ValidationError("--listen \(listen): write an IP address with or without a port, such as 0.0.0.0:8700.")
+    }
+    if listen == nil, !publish.isEmpty {
+      throw ValidationError("--publish needs --listen. Without it, every published port already answers on localhost.")
+    }
+    if let port = publish.first(where: { $0 == 0 || $0 == 2_375 }) {
+      throw ValidationError(
+        "--publish \(port): name a port that a service publishes. For a node's API, use --docker-port.")
     }
     for text in dockerPort {
       if listen == nil { throw ValidationError("--docker-port needs --listen, which gives the address.") }

@@ -25,6 +25,7 @@ struct RealContainerOptions: ParsableArguments {
       valueName: "pattern"))
   var realImage: [String] = []
   @Option(
+    name: [.customLong("context"), .long],
     help: ArgumentHelp(
       "The real engine, as a socket path, a tcp:// or ssh:// address or a context. (default: the one that docker uses)",
       valueName: "host"))
@@ -45,8 +46,13 @@ struct RealContainerOptions: ParsableArguments {
     if let tagged = realImage.first(where: { $0.split(separator: "/").last?.contains(":") ?? true }) {
       throw ValidationError("--real-image '\(tagged)': name a repository, without a tag.")
     }
-    if !areWanted, engine != nil || !share.isEmpty {
-      throw ValidationError("--engine and --share are for real containers: add --containers real.")
+    if !areWanted, let engine {
+      throw ValidationError(
+        "Here --context is for real containers: add --containers real. To start from that swarm, run "
+          + "`swarmlab capture --context \(engine) swarm.json`, and give --from swarm.json.")
+    }
+    if !areWanted, !share.isEmpty {
+      throw ValidationError("--share is for real containers: add --containers real.")
     }
     if let folder = share.first(where: { !$0.hasPrefix("/") }) {
       throw ValidationError("--share \(folder): give an absolute path, such as \"$PWD\".")

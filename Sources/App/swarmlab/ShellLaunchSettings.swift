@@ -38,7 +38,7 @@ struct ShellLaunchSettings {
         "functions -c fish_prompt lab_fish_prompt; function fish_prompt; echo -n '(\(label)) '; lab_fish_prompt; end; "
           + "set -gx PATH \(bin) $PATH \(last); set -gx DOCKER_HOST \(host.shellQuoted); for name in \(stray); set -eg $name; end",
       ]
-    default: variables = [("PS1", "(\(label)) $ ")]
+    default: variables += [("PS1", "(\(label)) $ ")]
     }
   }
 

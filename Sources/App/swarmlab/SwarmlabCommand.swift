@@ -28,35 +28,33 @@ struct SwarmlabCommand: ParsableCommand {
     subcommands: [
       ServeLabCommand.self, ServeDashboardTerminalsCommand.self, RecreateLabCommand.self,
       PrepareLessonCommand.self, RunExperimentShardCommand.self,
-      ManPageCommand.self,
+      ManPageCommand.self, UseContextInShellCommand.self,
     ],
     groupedSubcommands: [
       CommandGroup(
-        name: "Labs",
+        name: "Learn",
         subcommands: [
-          LabUpCommand.self, LabDownCommand.self, StopLabCommand.self, ListLabsCommand.self, LabStatusCommand.self,
-          ListPortsCommand.self,
+          LabUpCommand.self, StopLabCommand.self, LabDownCommand.self, ListLabsCommand.self, LabStatusCommand.self,
+          ListPortsCommand.self, BuiltInDockerCommand.self, NodeExecCommand.self, ShellEnvCommand.self,
+          OpenShellCommand.self, CreateNodeContextCommand.self, ChaosCommandGroup.self, LoadTestCommand.self,
+          ClockCommand.self, VirtualTimeWaitCommand.self, DashboardCommand.self,
         ]),
       CommandGroup(
-        name: "Nodes",
+        name: "Teach",
         subcommands: [
-          OpenShellCommand.self, ShellEnvCommand.self, CreateNodeContextCommand.self, NodeExecCommand.self,
-          BuiltInDockerCommand.self, DockerdCommand.self,
+          LabFilesCommand.self, ClassroomCommand.self, SaveLabCommand.self, ForkLabCommand.self, DiffLabsCommand.self,
+          HistoryReportCommand.self,
         ]),
       CommandGroup(
-        name: "Copies",
-        subcommands: [ForkLabCommand.self, DiffLabsCommand.self, SaveLabCommand.self, CaptureSwarmCommand.self]),
-      CommandGroup(name: "Images", subcommands: [ImagesCommand.self]),
-      CommandGroup(name: "Dashboard", subcommands: [DashboardCommand.self, HistoryReportCommand.self]),
-      CommandGroup(name: "Lab files", subcommands: [LabFilesCommand.self]),
-      CommandGroup(name: "Teaching", subcommands: [ClassroomCommand.self]),
-      CommandGroup(
-        name: "Time and faults",
+        name: "Check your own swarm",
         subcommands: [
-          RunExperimentCommand.self, PlanCommand.self, VirtualTimeWaitCommand.self, ClockCommand.self,
-          ChaosCommandGroup.self,
-          LoadTestCommand.self, ExplainCommand.self, PrintTraceHashCommand.self,
-          ReplayJournalCommand.self,
+          ExplainCommand.self, PlanCommand.self, RunExperimentCommand.self, CaptureSwarmCommand.self,
+          ImagesCommand.self,
+        ]),
+      CommandGroup(
+        name: "Other",
+        subcommands: [
+          CompletionCommand.self, DockerdCommand.self, PrintTraceHashCommand.self, ReplayJournalCommand.self,
         ]),
     ])
 
@@ -90,8 +88,7 @@ struct SwarmlabCommand: ParsableCommand {
           docker.arguments,
           dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: docker.lab, arguments: docker.arguments))
       }
-      var command = try parseCommandLine(arguments)
-      if let verb = command as? any ClusterControlSubcommand { try runControlCommand(verb) } else { try command.run() }
+      try runOwnCommand(arguments)
       try CommandLineIO.throwIfOutputFailed()
     } catch let code as ExitCode {
       do { try CommandLineIO.throwIfOutputFailed() } catch {
@@ -106,30 +103,28 @@ struct SwarmlabCommand: ParsableCommand {
       CommandLineIO.writeError("swarmlab: \(error)")
       exit(withError: ExitCode(error.exitCode))
     } catch {
-      exit(withError: error)
+      guard exitCode(for: error).isSuccess else { exit(withError: error) }
+      CommandLineIO.printLine(HelpText.endingWithExamples(fullMessage(for: error)))
     }
   }
 
-  private static func runControlCommand(_ subcommand: any ClusterControlSubcommand) throws {
-    let reply = try perform(subcommand)
-    CommandLineIO.printWithReadableVirtualTimes(try subcommand.outputText(of: reply))
-    let status = subcommand.exitStatus(of: reply)
-    if status != 0 { throw ExitCode(status) }
-  }
-
-  private static func perform(_ subcommand: any ClusterControlSubcommand) throws -> ControlReply {
-    if let explain = subcommand as? ExplainCommand, explain.readsRealSwarm {
-      return try RealSwarmExplainer.explain(explain)
+  private static func runOwnCommand(_ typed: [String]) throws {
+    if [[], ["-h"], ["help"]].contains(typed) { return CommandLineIO.printLine(HelpText.overview) }
+    if typed.first == ShellCompletion.verb {
+      return ShellCompletion.candidates(for: Array(typed.dropFirst())).forEach(CommandLineIO.printLine)
     }
-    let client = try subcommand.lab.makeControlClient()
-    if case .wait = subcommand.command {
-      try PausedClockWarningPrinter.throwIfPaused(
-        subcommand.lab.existingLabFolder(), consequence: "the wait would never end")
+    let arguments = try VerbGuesses.translate(typed)
+    var command: any ParsableCommand
+    do { command = try parseCommandLine(arguments) } catch {
+      let reason = message(for: error)
+      // A flag that is known, but refused, has its own remedy.
+      guard error is LabError || reason.contains(/Unknown option|[Uu]nexpected argument/),
+        let pointer = FlagGuesses.pointer(for: arguments)
+      else { throw error }
+      throw LabError.malformed("\(reason.split(separator: ". ")[0]). \(pointer)")
     }
-    if case .clock(.advance(let duration)) = subcommand.command, duration >= .hours(24) {
-      DebugBuildWarning.printOptimisedBuildHint()
-    }
-    return try client.perform(subcommand.command, for: CurrentProcessCLIHost(variables: [:]))
+    guard let verb = command as? any ClusterControlSubcommand else { return try command.run() }
+    try ControlCommandRunner(subcommand: verb).run()
   }
 }
 

@@ -5,17 +5,29 @@ import SimBase
 
 /// The names and glob patterns, separated by commas, with which an option selects nodes: `manager1,worker*`.
 package struct NodeSelection: Sendable, Equatable {
+  /// The selectors of `chaos` that can be decided before the swarm exists.
+  private static let roles: [String: String] = ["all": "*", "managers": "manager*", "workers": "worker*"]
+
   private let patterns: [String]
+
+  /// Returns whether a text selects nodes in another way than by one name.
+  package static func isSelector(_ text: String) -> Bool {
+    roles[text] != nil || ["leader", "followers"].contains(text) || text.contains(where: ",*(:".contains)
+  }
+
+  private static func matches(_ pattern: String, _ name: String) -> Bool {
+    pattern == name || PathPattern(roles[pattern] ?? pattern).matches(name)
+  }
 
   package init(_ text: String) {
     patterns = text.split(separator: ",", omittingEmptySubsequences: false).map { $0.trimmed() }
   }
 
-  package func contains(_ name: String) -> Bool { patterns.contains { PathPattern($0).matches(name) } }
+  package func contains(_ name: String) -> Bool { patterns.contains { Self.matches($0, name) } }
 
   /// Throws if one of the patterns matches no node. The message begins with `origin`.
   package func validate(against names: [String], origin: String) throws(LabError) {
-    for pattern in patterns where !names.contains(where: PathPattern(pattern).matches) {
+    for pattern in patterns where !names.contains(where: { Self.matches(pattern, $0) }) {
       let known: String = names.isEmpty ? "There are none" : "The nodes are " + names.prefix(12).joined(separator: ", ")
       throw .malformed("\(origin): no node is called '\(pattern)'. \(known).")
     }

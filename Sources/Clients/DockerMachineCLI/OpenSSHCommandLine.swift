@@ -6,6 +6,30 @@ package struct OpenSSHCommandLine {
   /// The letters of the options. Their values concern keys and connections, which a lab does not have.
   package private(set) var options: [Character] = []
   package private(set) var operands: [String] = []
+  /// The value of `-l` or of `-o User`.
+  private var loginName: String?
+
+  /// The command that runs an ssh session on its node. A login has its own name and home, and root's rights.
+  package var sessionCommand: [String] {
+    let script = operands.dropFirst().joined(separator: " ")
+    let user = loginName ?? RemoteLocation(destination: operands.first ?? "").user ?? "root"
+    if user == "root" { return script.isEmpty ? ["bash"] : ["bash", "-c", script] }
+    let variables =
+      ["HOME=" + RemoteLocation.home(of: user)] + ["USER", "LOGNAME", "SSH_LOGIN"].map { "\($0)=\(user)" }
+    let session: String = #"mkdir -p "$HOME" && cd "$HOME"; "# + (script.isEmpty ? "bash" : script)
+    return ["env"] + variables + ["bash", "-c", session]
+  }
+
+  /// Returns the path on a node that an operand of scp means, and creates the login's home there.
+  package func locate(_ remote: RemoteLocation, in files: any SCPFiles) -> SCPLocation {
+    let home = RemoteLocation.home(of: remote.user ?? loginName ?? "root")
+    // If this fails, so does a copy that needs the folder, with its own message.
+    for folder in ["/home", home] where home != "/root" && (try? files.status(of: folder)) == nil {
+      try? files.makeFolder(folder, mode: 0o755)
+      try? files.flush()
+    }
+    return SCPLocation(remote.path(from: home), in: files)
+  }
 
   /// The options that take a value. Source: openssh-portable `ssh.c`, `scp.c`, `sftp.c` and `ssh-keyscan.c`.
   private static let optionsWithValue: [String: String] = [
@@ -46,7 +70,11 @@ package struct OpenSSHCommandLine {
       while let letter = letters.popFirst() {
         options.append(letter)
         guard optionsWithValue.contains(letter) else { continue }
-        if letters.isEmpty { rest = rest.dropFirst() }
+        let value = letters.isEmpty ? rest.popFirst() ?? "" : String(letters)
+        if letter == "l", program == "ssh" { loginName = loginName ?? value }
+        if letter == "o", let user = value.wholeMatch(of: /(?i)user[ =]+(.+)/) {
+          loginName = loginName ?? String(user.1)
+        }
         break
       }
     }
@@ -57,12 +85,14 @@ package struct OpenSSHCommandLine {
 /// A host, and a path on it.
 package struct RemoteLocation {
   package let host: String
+  let user: String?
   private var path: String = ""
 
-  /// The path on a node, where every login starts in `/root`.
-  package var pathOnNode: String {
+  static func home(of user: String) -> String { user == "root" ? "/root" : "/home/" + user }
+
+  func path(from home: String) -> String {
     let relative = path == "~" || path.hasPrefix("~/") ? path.dropFirst(2) : path[...]
-    return relative.hasPrefix("/") ? path : "/root/\(relative)"
+    return relative.hasPrefix("/") ? path : "\(home)/\(relative)"
   }
 
   /// Parses `[user@]host` or `ssh://[user@]host[:port]`.
@@ -70,6 +100,7 @@ package struct RemoteLocation {
     let isURL = destination.includes("://")
     let authority = isURL ? destination.split(separator: "/").dropFirst().first ?? "" : destination[...]
     let name = authority.split(separator: "@").last ?? ""
+    user = authority.lastIndex(of: "@").map { String(authority[..<$0]) }
     host = String(isURL ? name.prefix { $0 != ":" } : name)
   }
 

@@ -133,6 +133,12 @@ package final class EngineSocketConnector: @unchecked Sendable {
       let numeric = try? SocketAddress(ipAddress: host == "localhost" ? "127.0.0.1" : host, port: Int(port))
       return numeric.map { probing.connect(to: $0) } ?? probing.connect(host: host, port: Int(port))
     case .command(let commandLine):
+      let folders = (CurrentProcess.environmentVariable(named: "PATH") ?? "/usr/bin:/bin").split(separator: ":")
+      if let name = commandLine.first, !name.contains("/"), !folders.contains(where: { Files.exists("\($0)/\(name)") })
+      {
+        return Self.loop.makeFailedFuture(
+          EngineUnreachableError(reason: "\(name) was not found on the PATH; install it"))
+      }
       do {
         let (socket, errors, child) = try ChildProcess.spawnConnectedToSocket(commandLine: commandLine)
         let connecting = bootstrap.withConnectedSocket(socket).flatMapThrowing { channel in

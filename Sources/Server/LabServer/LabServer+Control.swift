@@ -26,6 +26,7 @@ import World
 /// | `POST /chaos {"words":[…]}`, `GET /chaos` | injects a fault (`moot` and `reason` if it has no effect); lists the active faults |
 /// | `POST /run {"words":[…],"node":N}` | runs a network command, `curl` or `ping`, on a node or beside them: `output`, `errors`, `code`; with `"follow":true` line by line |
 /// | `GET /files`, `POST /files` | a node's files, for prompts |
+/// | `POST /select {"nodes":S}` | the `names` of the nodes that a selector matches |
 /// | `GET /unmodelled` | what is in use and not modelled |
 /// | `POST /stop` | writes the lab's state and ends the process |
 ///
@@ -46,6 +47,7 @@ extension LabServer: DashboardServerDelegate {
     switch (request.method, path) {
     case ("GET", "/status"): sendJSONResponse(to: connection, body: statusJSON)
     case ("GET", "/machines"): sendJSONResponse(to: connection, body: machinesJSON)
+    case ("POST", "/select"): sendNodes(matching: body["nodes"].string ?? "", to: connection)
     case ("GET", "/unmodelled"):
       sendJSONResponse(
         to: connection, body: encodeJSONObject { $0.field("notModelled", world.unmodelledSettingDescriptions()) })
@@ -131,6 +133,13 @@ extension LabServer: DashboardServerDelegate {
   /// The nodes of `/status` with their versions and sizes, which `up` has no time to read for a large lab.
   private var machinesJSON: [UInt8] {
     encodeJSONObject { writeNodeFields(&$0, adding: world.writeMachineFields) }
+  }
+
+  private func sendNodes(matching selector: String, to connection: HTTPConnection) {
+    do {
+      let names = try world.nodes(matching: selector).map { machines[$0].name }
+      sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("names", names) })
+    } catch { sendErrorResponse(to: connection, status: 409, message: error.description) }
   }
 
   private var portsJSON: [UInt8] {

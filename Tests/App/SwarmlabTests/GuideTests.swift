@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Runs the `console` blocks of each guide in one shell, and compares the output with what the guide shows.
+/// Runs the `console` blocks of each page of the manual in one shell, and compares the output with what the guide shows.
 ///
 /// - A command begins with `$ `, and continues after a line that ends in a backslash.
 /// - The lines below it must be printed in that order. Other lines may be printed between them.
@@ -9,16 +9,16 @@ import Testing
 /// - A command must succeed, unless its last line is `[exit N]`.
 /// - A block whose opening fence has `title="NAME"` is written to the file `NAME`. Other blocks are ignored.
 @Suite struct GuideTests {
-  private static let folder = Command.repository + "/docs/guides/"
+  private static let folder = Command.repository + "/docs/"
   private static let separator = "--- end of step ---"
 
   private static func text(of name: String) throws -> String {
     try String(contentsOfFile: folder + name, encoding: .utf8)
   }
 
-  /// The guides that have a `console` block.
+  /// The pages that have a `console` block.
   static func runnableGuides() -> [String] {
-    let names: [String] = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
+    let names: [String] = (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? []
     return names.sorted().filter { name in
       let markdown: String = (try? text(of: name)) ?? ""
       return markdown.contains("```console")
@@ -27,7 +27,7 @@ import Testing
 
   @Test("the guides are found")
   func discovery() {
-    #expect(GuideTests.runnableGuides().contains("first-swarm.md"))
+    #expect(GuideTests.runnableGuides().contains("guides/first-swarm.md"))
   }
 
   @Test("a guide's commands print what the guide shows", arguments: GuideTests.runnableGuides())

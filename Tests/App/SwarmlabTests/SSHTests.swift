@@ -27,7 +27,28 @@ import Testing
       { printf 'GET /_ping HTTP/1.0\\r\\n\\r\\n'; } | ssh -l deploy -- worker1 docker system dial-stdio | tail -c 2; echo
       DOCKER_HOST=ssh://deploy@worker1 swarmlab docker info -f '{{.Name}}'
       """)
-    #expect(found == ["worker1", "/root", "piped", "2", "status 7", "OK", "worker1"])
+    #expect(found == ["worker1", "/home/deploy", "piped", "2", "status 7", "OK", "worker1"])
+  }
+
+  @Test func aLoginHasItsNameAndHomeWithRootsRights() throws {
+    let found = try lines(
+      """
+      echo text >f; scp f ada@worker1: && ssh -l ada worker1 'whoami; id -un; cat /home/ada/f ~/f; sudo whoami; touch /etc/x'
+      echo 'echo $USER $PWD' | ssh -o User=bob worker1
+      """)
+    #expect(found == ["ada", "ada", "text", "text", "root", "bob /home/bob"])
+  }
+
+  @Test func aChosenContextHoldsInItsShellAndStaysInTheLab() throws {
+    let found = try lines(
+      """
+      docker context create node --docker host=ssh://deploy@worker1 >&2; docker context use node >&2
+      docker info -f '{{.Name}}'; docker context show
+      swarmlab shell manager1 -c "docker info -f '{{.Name}}'"
+      docker context create other --docker host=unix://$PWD/none.sock >&2; docker context use other; echo "status $?"
+      docker context use default >&2; docker context show
+      """)
+    #expect(found == ["worker1", "node", "manager1", "status 1", "default"])
   }
 
   @Test func scpWritesIntoTheFileThatExists() throws {
@@ -48,8 +69,8 @@ import Testing
     let found = try lines(
       """
       mkdir app; echo one >app/a; echo two >b
-      scp -P 22 b deploy@worker1: && scp -r app b worker1:/srv && ssh worker1 cat b /srv/app/a /srv/b
-      scp worker1:~/b back && cat back
+      scp -P 22 b deploy@worker1: && scp -r app b worker1:/srv && ssh deploy@worker1 cat b /srv/app/a /srv/b
+      scp deploy@worker1:~/b back && cat back
       scp app worker1: 2>&1; echo "status $?"
       """)
     #expect(found == ["two", "one", "two", "two", "scp: app: not a regular file", "status 1"])

@@ -60,10 +60,10 @@ import Testing
       nodes: {managers: 1, workers: 1}
 
       ```console
-      $ mkdir -p site/css; echo a >site/css/a; scp -r site deploy@worker1: && scp worker1:site/css/a manager1:/tmp/b
+      $ mkdir -p site/css; echo a >site/css/a; scp -r site deploy@worker1: && scp deploy@worker1:site/css/a manager1:/tmp/b
       $ echo piped | ssh -o BatchMode=yes deploy@manager1 'hostname; pwd; cat - /tmp/b; exit 7'; echo $?
       manager1
-      /root
+      /home/deploy
       piped
       a
       7

@@ -15,7 +15,7 @@ import TLS
   import Glibc
 #endif
 
-/// The process of `up --listen`, which serves a lab on a chosen address. The two end together.
+/// The process of `up --listen`, which serves a lab on a chosen address. The two end together, except in a container.
 ///
 /// It stores nothing. Its keys and certificates derive from the dashboard's key, which a lab keeps across restarts and
 /// changes of lesson.
@@ -28,16 +28,22 @@ package struct LabGatewayProcess: Sendable {
   private let address: ListenAddress
   /// The ports for Docker's clients. A port without a node leads to the first one.
   private let dockerPorts: [(node: String?, port: Int)]
+  private let publishedPorts: [Int]
   private var certificateFolder: String { "\(folder.folders.runtime)/\(folder.name).certs" }
 
-  package init(_ folder: LabFolder, address: ListenAddress, dockerPorts: [(node: String?, port: Int)]) {
+  package init(
+    _ folder: LabFolder, address: ListenAddress, dockerPorts: [(node: String?, port: Int)], publishedPorts: [Int]
+  ) {
+    self.publishedPorts = publishedPorts
     self.folder = folder
     self.address = address
     self.dockerPorts = dockerPorts
   }
 
   /// Starts the lab, prints the addresses, and serves until a signal arrives or the lab ends.
-  package func run(printLine: (String) -> Void, startLab: () throws -> Void) throws {
+  ///
+  /// With `outlivesLab`, it goes on to serve the next lab of that name.
+  package func run(outlivesLab: Bool, printLine: (String) -> Void, startLab: () throws -> Void) throws {
     InterruptHandler.catchTerminationSignals()
     CurrentProcess.raiseDescriptorLimit()
     let loop = MultiThreadedEventLoopGroup(numberOfThreads: 1).next()
@@ -49,27 +55,34 @@ package struct LabGatewayProcess: Sendable {
     // The kernel then reaps the labs' servers, which a container's first process inherits.
     signal(SIGCHLD, SIG_IGN)
     let served = Result {
-      try loop.submit { try open(services, onPorts: ports) }.wait().forEach(printLine)
-      try waitForSignalOrEndOfLab()
+      repeat {
+        try loop.submit { try open(services, onPorts: ports) }.wait().forEach(printLine)
+      } while try waitForNextLab(outlivesLab: outlivesLab)
     }
+    try LabGatewayAddress(of: folder).withdraw()
     for name in Self.certificateNames { try Files.removeFile("\(certificateFolder)/\(name)") }
     rmdir(certificateFolder)
     if folder.holder != nil { try folder.stop() }
     try served.get()
   }
 
-  private func waitForSignalOrEndOfLab() throws(LabError) {
+  /// Returns true once a lab with another key runs, and false if this process should end.
+  private func waitForNextLab(outlivesLab: Bool) throws(LabError) -> Bool {
+    let key = DashboardAddress.stored(in: folder)?.key
     // A lab that is being replaced has no server for a moment.
     var missedChecks = 0
-    while missedChecks < 10 {
-      if InterruptHandler.isRaised { return }
-      usleep(200_000)
+    while !InterruptHandler.isRaised {
+      usleep(100_000)
       missedChecks = folder.holder == nil ? missedChecks + 1 : 0
+      if folder.isRunning, let present = DashboardAddress.stored(in: folder)?.key, present != key { return true }
+      if missedChecks != 20 { continue }
+      // A server that stops in good order removes its sockets.
+      if folder.exists, Files.isSocket(folder.sockets.control) {
+        throw .refused("the server of lab \(folder.name) has died; see \(folder.logPath). The same command resumes it.")
+      }
+      if !outlivesLab { break }
     }
-    // A server that stops in good order removes its sockets.
-    if folder.exists, Files.isSocket(folder.sockets.control) {
-      throw .refused("the server of lab \(folder.name) has died; see \(folder.logPath). The same command resumes it.")
-    }
+    return false
   }
 
   /// Binds the dashboard's port and Docker's, and returns their numbers. They drop connections until `services` is set.
@@ -85,10 +98,17 @@ package struct LabGatewayProcess: Sendable {
       return ports.listen(on: own, preferredPort: 0, option: "--docker-port") { channel in
         guard let tls = services.value?.tls else { throw LabGateway.notRunning }
         let handler = TLSHandler(.success(try TLSSession(tls)))
-        try channel.pipeline.syncOperations.addHandlers(handler, NodeAPIRelay(to: node, in: folder))
+        try channel.pipeline.syncOperations.addHandlers(handler, NodeRelay(to: .engine(node), in: folder))
       }
     }
-    return EventLoopFuture.whenAllSucceed(([pages] + engines).map { $0.nonisolated() }, on: loop)
+    let published = publishedPorts.map { port in
+      var own = address
+      own.port = port
+      return ports.listen(on: own, preferredPort: 0, option: "--publish") { channel in
+        try channel.pipeline.syncOperations.addHandler(NodeRelay(to: .publishedPort(port), in: folder))
+      }
+    }
+    return EventLoopFuture.whenAllSucceed(([pages] + engines + published).map { $0.nonisolated() }, on: loop)
   }
 
   /// Begins to serve the running lab, and returns the lines that describe the ports.
@@ -103,7 +123,12 @@ package struct LabGatewayProcess: Sendable {
       "Docker on \(engine.node ?? "the first node"): DOCKER_HOST=tcp://\(address.local(port: port)) "
         + "DOCKER_TLS_VERIFY=1 DOCKER_CERT_PATH=\(certificateFolder)"
     }
-    return ["Dashboard: \(url)/lab/\(key)/", "Published ports: \(url)/site/\(gateway.siteKey)/NODE/PORT/"] + engines
+    let published = publishedPorts.map {
+      "Port \($0) is open without a key to everyone who reaches \(address.host):\($0)."
+    }
+    try LabGatewayAddress(of: folder).announce(url)
+    return published + ["Dashboard: \(url)/lab/\(key)/", "Published ports: \(url)/site/\(gateway.siteKey)/NODE/PORT/"]
+      + engines
   }
 
   /// Writes the client's files, and returns the server's context.

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterControl
 import DockerMachineCLI
+import EngineTypes
 import LabClient
 import LabStore
 import OSSupport
@@ -13,7 +14,7 @@ struct BuiltInDockerCommand: ParsableCommand {
     usage: "swarmlab docker [--name <lab>] <docker arguments>",
     discussion:
       """
-      It uses $DOCKER_HOST if that is a lab's node, and otherwise the first manager. With $SWARMLAB_LAB set and no \
+      It uses $DOCKER_HOST if that is a lab's node, and otherwise the first live manager. With $SWARMLAB_LAB set and no \
       --name, it uses that lab's laptop instead of the manager, as `swarmlab shell` does.
 
       Example:
@@ -87,6 +88,10 @@ struct BuiltInDockerCommand: ParsableCommand {
     guard own == nil, let first = try folder.readConfiguration().nodes.first else {
       return try folder.clientMachineDockerHost()
     }
-    return folder.sockets.dockerHost(forNode: first.name)
+    guard let live = try? folder.findMachines("managers"), let other = live.first, !live.contains(first.name),
+      (try? LabControlSocketClient(folder).get("/status"))?["nodes"].array?.first?["up"] == false
+    else { return folder.sockets.dockerHost(forNode: first.name) }
+    CommandLineIO.writeError("swarmlab: \(first.name) is down, so this command goes to \(other).")
+    return folder.sockets.dockerHost(forNode: other)
   }
 }

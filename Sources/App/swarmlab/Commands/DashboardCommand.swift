@@ -1,4 +1,5 @@
 import ArgumentParser
+import Classroom
 import ClusterControl
 import EngineTypes
 import LabClient
@@ -45,7 +46,7 @@ struct DashboardCommand: ParsableCommand {
         "lab \(folder.name) is served by an older swarmlab, which has no dashboard: `swarmlab stop`, then `swarmlab up`."
       )
     }
-    return address
+    return LabGatewayAddress(of: folder).dashboardURL ?? address
   }
 
   private static var opener: String? {

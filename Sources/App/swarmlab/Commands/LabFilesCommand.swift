@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterControl
 import EmbeddedFiles
+import EngineTypes
 import InProcessBackend
 import Incidents
 import LabFiles
@@ -154,6 +155,7 @@ struct LabFilesCommand: ParsableCommand {
   struct ListLabFilesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(commandName: "ls", abstract: "List lab files with their titles.")
     @Argument(help: "The lab files. (default: those in labs/, and the built-in ones)") var files: [String] = []
+    @Flag(help: "Print JSON.") var json: Bool = false
 
     func run() throws {
       let local = Files.visibleEntryNames(in: "labs")
@@ -161,6 +163,7 @@ struct LabFilesCommand: ParsableCommand {
       let named = files.isEmpty ? all.filter { $0.hasSuffix(".lab.md") } : files
       var rows = [["FILE", "TITLE"]]
       for file in named { rows.append([file, try LabFileLoader.readDocument(file).title]) }
+      if json { return CommandLineIO.printLine(JSON(table: rows).text) }
       CommandLineIO.printTable(rows)
       if files.isEmpty, CommandLineIO.isInteractive {
         CommandLineIO.printLine(

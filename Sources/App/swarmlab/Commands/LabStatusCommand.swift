@@ -1,4 +1,5 @@
 import ArgumentParser
+import Classroom
 import ClusterControl
 import DockerCLI
 import EngineTypes
@@ -38,7 +39,9 @@ struct LabStatusCommand: ParsableCommand {
     let summary = try folder.readConfiguration().summary(machineCount: status["nodes"].array?.count ?? 0)
     CommandLineIO.printLine("Lab \(folder.name) is running: \(summary), seed \(status["seed"].string ?? "?").")
     CommandLineIO.printLine("process       \(status["pid"].int ?? 0), up for \(status["upFor"].string ?? "?")")
-    if let page = status["dashboard"].string { CommandLineIO.printLine("dashboard     \(page)") }
+    if let page = LabGatewayAddress(of: folder).dashboardURL ?? status["dashboard"].string {
+      CommandLineIO.printLine("dashboard     \(page)")
+    }
     CommandLineIO.printWithReadableVirtualTimes(ClockCommand.statusText(of: ClockStatus(status)))
     if status["heldUp"].bool == true {
       CommandLineIO.printLine(
@@ -47,11 +50,15 @@ struct LabStatusCommand: ParsableCommand {
     for bug in status["bugs"].array ?? [] {
       CommandLineIO.printLine("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
     }
+    if let machines, machines.contains(where: { $0["role"].string != nil }) {
+      let leaders = machines.filter { $0["leader"] == true }.compactMap { $0["name"].string }
+      CommandLineIO.printLine("leader        \(leaders.isEmpty ? "none" : leaders.joined(separator: ", "))")
+    }
     printMachines(machines ?? [])
     for line in unmodelled { CommandLineIO.printLine("not modelled  \(line.string ?? "")") }
     CommandLineIO.printLine("trace         \(status["trace"].string ?? "?")")
     CommandLineIO.printLine("")
-    NodeTablePrinter.printNodes(status)
+    NodeTablePrinter.printNodes(machines.map { ["nodes": .array($0)] } ?? status)
   }
 
   /// Prints one line for each combination of version, architecture and size.
@@ -75,12 +82,16 @@ struct LabStatusCommand: ParsableCommand {
 /// Prints the table of a lab's nodes that several commands show.
 enum NodeTablePrinter {
   static func printNodes(_ document: JSON) {
-    var rows = [["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"]]
-    for node in document["nodes"].array ?? [] {
+    let nodes = document["nodes"].array ?? []
+    var rows = [
+      ["NODE", "STATE", "ADDRESS", "TCP", "SOCKET"] + (nodes.contains { $0["role"].string != nil } ? ["ROLE"] : [])
+    ]
+    for node in nodes {
+      let role = node["role"].string.map { [$0 + (node["leader"] == true ? " (leader)" : "")] } ?? []
       let address = ["address", "tcp", "socket"].map { node[$0].string ?? "" }
       let state =
         if node["engineStopped"].bool == true { "no engine" } else if node["up"].bool == false { "dead" } else { "up" }
-      rows.append([node["name"].string ?? "", state] + address)
+      rows.append([node["name"].string ?? "", state] + address + role)
     }
     CommandLineIO.printTable(rows)
   }

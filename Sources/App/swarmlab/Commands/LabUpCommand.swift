@@ -52,18 +52,18 @@ struct LabUpCommand: ParsableCommand {
       "Create the nodes of this lab file, and show it in the dashboard. `lab ls` lists the numbers of built-in ones.",
       valueName: "file"))
   var lesson: String?
-  @OptionGroup var machines: LabMachineOptions
+  @OptionGroup(title: "Machine options") var machines: LabMachineOptions
   @Option(
     help: ArgumentHelp("Open a lab that `save` has written, or restore a swarm that `capture` has.", valueName: "file"))
   var from: String?
-  @OptionGroup var images: SimulatedImageOptions
-  @OptionGroup var real: RealContainerOptions
+  @OptionGroup(title: "Image options") var images: SimulatedImageOptions
+  @OptionGroup(title: "Real container options") var real: RealContainerOptions
   @Option(parsing: .unconditional, help: "The random seed, 0 or more. (default: a random one, which is printed)")
   var seed: UInt64?
   @Option(parsing: .unconditional, help: "The clock's speed, in virtual seconds per real second.") var speed: Double?
   @Option(help: ArgumentHelp("The subnet of the nodes' addresses.", valueName: "cidr")) var subnet: String?
   @Flag(help: "Run the server in this process. Ctrl+C stops the lab.") var foreground = false
-  @OptionGroup var gateway: LabGatewayOptions
+  @OptionGroup(title: "Serving options") var gateway: LabGatewayOptions
   @Flag(help: "Let every user of this machine control the nodes on port 2375, until the lab stops.")
   var allowOtherUsers: Bool = false
   @Flag(help: "Print the lab as one line of JSON, and all else on standard error.") var json: Bool = false
@@ -125,8 +125,11 @@ struct LabUpCommand: ParsableCommand {
     if (managers ?? 0) + (workers ?? 0) >= 200 { DebugBuildWarning.printOptimisedBuildHint() }
     if let address = gateway.address {
       let folder = try lab.labFolder()
-      let process = LabGatewayProcess(folder, address: address, dockerPorts: gateway.dockerPorts)
-      return try process.run(printLine: printRemark) { try startBehindGateway(in: folder) }
+      let process = LabGatewayProcess(
+        folder, address: address, dockerPorts: gateway.dockerPorts, publishedPorts: gateway.publish.map(Int.init))
+      return try process.run(outlivesLab: ContainerFirstProcess.isThisProcess, printLine: printRemark) {
+        try startBehindGateway(in: folder)
+      }
     }
     if foreground, ContainerFirstProcess.isThisProcess {
       CommandLineIO.writeError("This lab listens only on loopback. Behind `docker run -p`, add `up --listen 0.0.0.0`.")
@@ -447,7 +450,8 @@ struct LabUpCommand: ParsableCommand {
       return ["name": node["name"], "address": node["address"], "dockerHost": .string(host)]
     }
     let lab: JSON = [
-      "name": status["name"], "seed": status["seed"], "dashboard": status["dashboard"], "nodes": .array(nodes),
+      "name": status["name"], "seed": status["seed"],
+      "dashboard": .string(try DashboardCommand.fetchDashboardURL(of: folder)), "nodes": .array(nodes),
     ]
     CommandLineIO.printLine(lab.text)
   }
@@ -478,7 +482,9 @@ struct LabUpCommand: ParsableCommand {
       CommandLineIO.printLine("… and \(names.count - 20) more: \(CommandLineIO.program) ports\(lab.nameArgument)")
     }
     CommandLineIO.printLine("")
-    if let page = status?["dashboard"].string { CommandLineIO.printLine("Dashboard: \(page)") }
+    if let page = LabGatewayAddress(of: folder).dashboardURL ?? status?["dashboard"].string {
+      CommandLineIO.printLine("Dashboard: \(page)")
+    }
     CommandLineIO.printLine("Next:")
     guard lesson == nil, let first = plan.nodes.first?.name else {
       return CommandLineIO.printLine(

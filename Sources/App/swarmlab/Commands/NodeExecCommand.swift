@@ -17,28 +17,38 @@ struct NodeExecCommand: ParsableCommand {
   )
 
   @OptionGroup var lab: LabNameOption
-  @Argument(help: "The node.") var node: String
+  @Argument(help: "The node, or several as `chaos` takes them, such as leader or workers.") var node: String
   @Argument(parsing: .captureForPassthrough, help: "The command and its arguments.") var command: [String] = []
 
   func run() throws {
     let folder = try lab.existingLabFolder()
-    let node = try folder.findMachine(node)
+    let nodes = try folder.findMachines(node)
     try folder.checkRunning()
     let arguments = command.first == "--" ? Array(command.dropFirst()) : command
-    guard let program = arguments.first else {
+    if arguments.isEmpty {
       CommandLineIO.writeError(
         "swarmlab: \(node): which command? `swarmlab exec \(node) docker ps`, or `sh` for a shell there.")
       throw ExitCode(64)
     }
+    var status = ExitCode.success
+    for name in nodes where !InterruptHandler.isRaised {
+      if nodes.count > 1 { CommandLineIO.writeError("==> \(name) <==") }
+      let own = try run(arguments, on: name, of: folder, readsInput: nodes.count == 1)
+      if !own.isSuccess { status = own }
+    }
+    throw status
+  }
+
+  private func run(_ arguments: [String], on node: String, of folder: LabFolder, readsInput: Bool) throws -> ExitCode {
     try LiveLabSession.recordChallengeCommand(arguments.joined(separator: " "), onNode: node, of: folder)
     // docker runs in this process, so that `docker stack deploy -c` reads the user's files and not the node's.
-    if program == "docker" {
-      throw BuiltInDockerCLIRunner.run(
+    if arguments.first == "docker" {
+      return BuiltInDockerCLIRunner.run(
         Array(arguments.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node))
     }
     let flags = CommandLineIO.isInteractive ? ["-i", "-t"] : ["-i"]
-    throw BuiltInDockerCLIRunner.run(
-      ["exec"] + flags + [node] + arguments, dockerHost: try folder.clientMachineDockerHost())
+    return BuiltInDockerCLIRunner.run(
+      ["exec"] + (readsInput ? flags : []) + [node] + arguments, dockerHost: try folder.clientMachineDockerHost())
   }
 }
 

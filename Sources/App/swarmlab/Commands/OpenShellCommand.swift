@@ -57,12 +57,15 @@ private struct LabShellEnvironment {
   /// A second set of the OpenSSH links. It outlives the lab, so that ssh stays confined after `swarmlab down`.
   private var confinedProgramsFolder: String { folder.folders.state + "/.only-nodes" }
 
+  private var contextFile: String { "\(folder.shellPath)/context-\(CurrentProcess.pid)" }
+
   /// Replaces this process by the user's shell.
   func execShell(running command: String?) throws {
     let shell = command == nil ? CurrentProcess.environmentVariable(named: "SHELL") ?? "/bin/sh" : "/bin/sh"
     let start = try ShellLaunchSettings(of: shell, label: "\(lab):\(node)", host: host, in: folder.shellPath)
     try BuiltInProgramSymlinks.createLinks(in: folder)
     if isOnlyForNodes { try BuiltInProgramSymlinks.createOpenSSHLinks(in: confinedProgramsFolder) }
+    try Files.removeFile(contextFile)
     for (name, value) in variables + start.variables { setenv(name, value, 1) }
     for name in ShellLaunchSettings.conflictingVariables + ["SWARMLAB_CALLED_AS", ShellEnvCommand.savedVariable] {
       unsetenv(name)
@@ -81,7 +84,7 @@ private struct LabShellEnvironment {
     var path = CommandLineIO.environmentVariable("PATH") ?? "/usr/bin:/bin"
     if isOnlyForNodes { path = confinedProgramsFolder + ":" + path }
     var variables = [
-      ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab),
+      ("DOCKER_HOST", host), ("SWARMLAB_LAB", lab), (UseContextInShellCommand.fileVariable, contextFile),
       ("PATH", "\(folder.shellPath)/bin:\(path):\(BuiltInProgramSymlinks.ownFolder)"),
       ("SWARMLAB_HOME", folder.folders.state),
       ("MACHINE_STORAGE_PATH", folder.shellPath + "/machine"),

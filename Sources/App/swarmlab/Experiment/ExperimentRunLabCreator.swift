@@ -1,11 +1,11 @@
-import EngineTypes
-import LabClient
 import Applications
 import ArgumentParser
 import ClusterControl
+import EngineTypes
 import ExperimentBackends
 import ExperimentPlanning
 import InProcessBackend
+import LabClient
 import LabFiles
 import LabStore
 import OSSupport

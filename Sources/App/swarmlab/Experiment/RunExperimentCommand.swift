@@ -58,8 +58,8 @@ struct RunExperimentCommand: ParsableCommand {
   var on: String?
   @Option(help: ArgumentHelp("With --on: the container image that holds this build of swarmlab.", valueName: "name"))
   var image: String = "swarmlab"
-  @OptionGroup var backend: RealSwarmBackendOptions
-  @OptionGroup var real: RealContainerOptions
+  @OptionGroup(title: "Real engine options") var backend: RealSwarmBackendOptions
+  @OptionGroup(title: "Real engine options") var real: RealContainerOptions
 
   func validate() throws {
     if real.areWanted { try validateRealContainers() }

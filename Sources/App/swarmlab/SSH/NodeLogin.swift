@@ -56,9 +56,8 @@ struct NodeLogin {
     }
     var flags = line.options.contains("n") ? [] : ["-i"]
     if CommandLineIO.isInteractive, line.wantsTerminal ?? command.isEmpty { flags.append("-t") }
-    let shell = command.isEmpty ? ["bash"] : ["bash", "-c", command]
     return BuiltInDockerCLIRunner.run(
-      ["exec", "-w", CommandLocation.node(node).home] + flags + [node] + shell,
+      ["exec", "-w", CommandLocation.node(node).home] + flags + [node] + line.sessionCommand,
       dockerHost: try folder.clientMachineDockerHost())
   }
 

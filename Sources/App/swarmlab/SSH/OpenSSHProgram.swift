@@ -49,7 +49,7 @@ enum OpenSSHProgram: String, CaseIterable {
       guard let remote = RemoteLocation(file: operand), let login = logins[remote.host] else {
         return SCPLocation(operand, in: HostSCPFiles(CurrentProcessCLIHost(variables: [:])))
       }
-      return SCPLocation(remote.pathOnNode, in: try login.files())
+      return line.locate(remote, in: try login.files())
     }
     let errors = SCPCopier(line).copy(locations)
     for error in errors { CommandLineIO.writeError("scp: \(error)") }

@@ -29,7 +29,7 @@ package struct ChaosCommand: ParsableCommand {
 
       NODES is a name, a pattern such as worker*, or one of: leader, followers,
       managers, workers, all, label:zone=a, node-of(web.2), one(X), random(2,X),
-      random(30%,X), majority(X), minority(X).
+      random(30%,X), majority(X), minority(X). Commas join several of these.
       TASKS is web.2, web, one(web) or random(2,web).
       With --for DURATION, a fault heals by itself after that much virtual time.
       """
@@ -76,11 +76,13 @@ package struct ChaosCommand: ParsableCommand {
 
     @OptionGroup var lab: LabNameOption
 
+    @Flag(help: "Print JSON.") var json: Bool = false
+
     var command: ControlCommand { .listFaults }
 
     func outputText(of reply: ControlReply) -> String {
       guard case .faultTable(let rows) = reply else { return "" }
-      return FaultParser.formatTable(rows: rows)
+      return json ? JSON(table: rows).text + "\n" : FaultParser.formatTable(rows: rows)
     }
   }
 }
@@ -91,6 +93,12 @@ extension FaultParser.ParseError {
 
 extension JSON {
   package static func stringArray(_ texts: [String]) -> JSON { .array(texts.map(JSON.string)) }
+
+  /// An object for each row of a table. The keys are the words of its header, in lower case.
+  package init(table rows: [[String]]) {
+    self = .array(
+      rows.dropFirst().map { row in .object(zip(rows[0], row).map { Field($0.lowercased(), .string($1)) }) })
+  }
 
   package var strings: [String] { array?.compactMap(\.string) ?? [] }
 }

@@ -30,7 +30,7 @@ package struct ExplainCommand: ClusterControlSubcommand {
     help: ArgumentHelp(
       "Let --check pass with this finding of a service or node. Can be repeated.", valueName: "kind:name"))
   var accept: [String] = []
-  @Flag(help: "Print JSON.") var json: Bool = false
+  @Flag(help: "Print JSON.") package var json: Bool = false
 
   package init() {}
 

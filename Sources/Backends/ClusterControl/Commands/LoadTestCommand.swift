@@ -14,13 +14,13 @@ package struct LoadTestCommand: ClusterControlSubcommand {
       """)
 
   @OptionGroup package var lab: LabNameOption
-  @Argument(help: "The URL, as http://NODE:PORT/PATH with a node's name or address. tcp://NODE:PORT only connects.")
-  var url: String
+  @Argument(help: "The URL, with localhost or a node's name or address. With tcp://, it only connects.")
+  package var url: String
   @Option(help: "Requests per second.") var rate: Int64 = 10
   @Option(name: .customLong("for"), help: "How long to send requests, in virtual time.") var duration: String = "10s"
   @Option(help: "How long each request may take.") var timeout: String = "5s"
-  @Option(help: ArgumentHelp("The Host header, if it differs from the URL's host.", valueName: "name")) var host:
-    String?
+  @Option(help: ArgumentHelp("The Host header, if it differs from the URL's host.", valueName: "name")) package
+    var host: String?
   @Option(help: ArgumentHelp("Exit with 1 if requests are lost for longer than this.", valueName: "duration"))
   var maxOutage: String?
   @Option(help: ArgumentHelp("Exit with 1 if more requests than this are lost, such as 50 or 1%.", valueName: "count"))

@@ -11,7 +11,7 @@ extension ParsableCommand {
     guard let name = arguments.dropFirst(start).first, !name.hasPrefix("-") else { return try parseAsRoot(arguments) }
     guard let verb = verbs.first(where: { $0._commandName == name }) else {
       throw LabError.malformed(
-        "there is no command '\(name)'. The commands are \(verbList). \(suggestion(for: name))See `swarmlab --help`.")
+        "there is no command '\(name)'. \(suggestion(for: name))See `swarmlab --help`.")
     }
     let inner = verb.verbs.map { $0._commandName }
     // `clock --name x speed 2` means `clock speed --name x 2`: the parser accepts an option only after its subcommand.

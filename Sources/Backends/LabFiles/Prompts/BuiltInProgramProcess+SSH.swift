@@ -13,8 +13,7 @@ extension BuiltInProgramProcess {
       guard let destination = line.operands.first else { throw .refused("name a node, as in `ssh NODE [COMMAND]`.") }
       if let refusal = line.sessionRefusal { throw .refused(refusal) }
       let node = try connect(to: RemoteLocation(destination: destination).host)
-      let script = line.operands.dropFirst().joined(separator: " ")
-      var exec = ParsedNodeExecCommand(script.isEmpty ? ["bash"] : ["bash", "-c", script], on: node)
+      var exec = ParsedNodeExecCommand(line.sessionCommand, on: node)
       exec.takesInput = !line.options.contains("n")
       return runOnNode(exec)
     } catch { return printMessageAndReturnStatus("ssh: \(error)\n", status: 255) }
@@ -23,21 +22,21 @@ extension BuiltInProgramProcess {
   func runSCP(_ arguments: [String]) -> Int {
     let line = OpenSSHCommandLine(of: "scp", arguments)
     var locations: [SCPLocation] = []
-    do throws(LabError) { for operand in line.operands { locations.append(try locateFile(operand)) } } catch {
+    do throws(LabError) { for operand in line.operands { locations.append(try locateFile(operand, of: line)) } } catch {
       return printMessageAndReturnStatus("scp: \(error)\n", status: 255)
     }
     let errors = SCPCopier(line).copy(locations)
     return errors.isEmpty ? 0 : printMessageAndReturnStatus(errors.map { "scp: \($0)\n" }.joined(), status: 1)
   }
 
-  private func locateFile(_ operand: String) throws(LabError) -> SCPLocation {
+  private func locateFile(_ operand: String, of line: OpenSSHCommandLine) throws(LabError) -> SCPLocation {
     guard let remote = RemoteLocation(file: operand) else {
       return SCPLocation(
         operand, in: PromptSCPFiles(files: shell.files, directory: command.directory, now: backend.now))
     }
     let files = shell.prompts.session(at: .node(try connect(to: remote.host))).files
     files.syncWithNode()
-    return SCPLocation(remote.pathOnNode, in: PromptSCPFiles(files: files, directory: "/", now: backend.now))
+    return line.locate(remote, in: PromptSCPFiles(files: files, directory: "/", now: backend.now))
   }
 
   /// Returns the name of the node that a host name or address stands for, if this machine reaches its port 22.

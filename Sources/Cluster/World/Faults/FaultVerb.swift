@@ -1,5 +1,5 @@
-import SimBase
 import Engine
+import SimBase
 
 /// A verb of `swarmlab chaos` that injects or heals a fault. The raw value is the word that users type, and the order
 /// of the cases is the order in the help text.

@@ -83,7 +83,10 @@ enum InfoPrintingApplets {
     case "u": invocation.sink.print("\(user.userID)")
     case "g": invocation.sink.print("\(user.groupID)")
     case "G": invocation.sink.print(all.map { "\($0)" }.joined(separator: " "))
-    case "un", "nu": invocation.sink.print(accountName(forID: user.userID, in: users))
+    case "un", "nu":
+      invocation.sink.print(
+        (invocation.operands.isEmpty ? invocation.variables["SSH_LOGIN"] : nil)
+          ?? accountName(forID: user.userID, in: users))
     case "gn", "ng": invocation.sink.print(accountName(forID: user.groupID, in: groups))
     case "Gn", "nG": invocation.sink.print(all.map { accountName(forID: $0, in: groups) }.joined(separator: " "))
     case "":
@@ -96,6 +99,10 @@ enum InfoPrintingApplets {
   }
 
   static func runWhoami(_ invocation: inout Applet.Invocation) -> Applet.StartResult {
+    // A login by ssh has root's ID, and its own name.
+    if invocation.user.userID == 0, let login = invocation.variables["SSH_LOGIN"] {
+      return printTextAndExit(login, invocation: &invocation)
+    }
     guard let name = AccountFile.readPasswdFile(in: invocation.files).entryForID(invocation.user.userID)?.name else {
       return invocation.failWithError("unknown uid \(invocation.user.userID)")
     }

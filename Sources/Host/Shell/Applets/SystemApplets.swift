@@ -64,6 +64,9 @@ enum SystemApplets {
     if operands.isEmpty || operands[0] == "su" && operands.dropFirst().allSatisfy(["-", "root"].contains) {
       return .done(0)
     }
+    if invocation.variables["SSH_LOGIN"] != nil {
+      return .run(["env", "SSH_LOGIN=root", "USER=root", "LOGNAME=root", "HOME=/root"] + operands, nil)
+    }
     return .run(operands[0].contains("=") ? ["env"] + operands : operands, nil)
   }
 

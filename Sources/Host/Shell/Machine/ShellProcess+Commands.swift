@@ -189,6 +189,7 @@ extension ShellProcess {
       shell.options = options
       shell.functions = SortedMap()
       shell.variables = ShellVariables(exported: shell.variables.environment)
+      shell.variables.set("PWD", to: shell.directory)
       shell.variables.exportsAssignments = options.exportsAssignments
       if options.isBash, isFile { shell.variables.set("BASH_SOURCE", to: name) }
       shell.secondsCountedUntil = nil

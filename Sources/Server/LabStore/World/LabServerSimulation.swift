@@ -3,6 +3,7 @@ import EngineAPI
 import EngineTypes
 import GuestCLI
 import Invariants
+import OSSupport
 import Personas
 import Shell
 import SimBase
@@ -165,6 +166,16 @@ package class LabServerSimulation {
     writer.field("architecture", world[host].engine.architecture.rawValue)
     writer.field("cpus", world[host].engine.config.cpus)
     writer.field("memoryBytes", Int(world[host].engine.config.memory))
+    guard let role = world.role(of: host) else { return }
+    writer.field("role", role == .worker ? "worker" : "manager")
+    writer.field("leader", role == .leader)
+  }
+
+  /// Returns the indices of the nodes that a selector of `chaos` matches.
+  package func nodes(matching selector: String) throws(LabError) -> [Int] {
+    do { return try FaultParser.nodes(matching: selector, in: world).map(\.index) } catch {
+      throw .refused(error.reason)
+    }
   }
 
   /// Returns whether a machine is switched on, even if its engine is stopped.

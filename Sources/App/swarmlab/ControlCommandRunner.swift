@@ -1,0 +1,112 @@
+import ArgumentParser
+import ClusterControl
+import DockerCLI
+import EngineTypes
+import LabClient
+import LabFiles
+import LabStore
+import LiveBackend
+import OSSupport
+import SimBase
+import World
+
+/// Runs `chaos`, `clock`, `explain`, `load` or `wait` in the user's terminal.
+struct ControlCommandRunner {
+  let subcommand: any ClusterControlSubcommand
+  let host: CurrentProcessCLIHost = CurrentProcessCLIHost(variables: [:])
+
+  func run() throws {
+    let reply = try perform()
+    var text = try subcommand.outputText(of: reply)
+    if (subcommand as? ExplainCommand)?.json == false, host.isTerminal(.output) { text = wrapped(text) }
+    CommandLineIO.printWithReadableVirtualTimes(text)
+    let status = subcommand.exitStatus(of: reply)
+    if status != 0 { throw ExitCode(status) }
+  }
+
+  private func perform() throws -> ControlReply {
+    if let explain = subcommand as? ExplainCommand, explain.readsRealSwarm {
+      return try RealSwarmExplainer.explain(explain)
+    }
+    let client = try subcommand.lab.makeControlClient()
+    if let load = subcommand as? LoadTestCommand {
+      return try client.perform(aimAtNode(load, client).command, for: host)
+    }
+    switch subcommand.command {
+    case .wait:
+      try PausedClockWarningPrinter.throwIfPaused(
+        subcommand.lab.existingLabFolder(), consequence: "the wait would never end")
+    case .clock(.advance(let duration)) where duration >= .hours(24): DebugBuildWarning.printOptimisedBuildHint()
+    case .fault(let words) where host.isTerminal(.output): return try injectAndDescribe(words, client)
+    case .explain(let subject):
+      // A service's name comes first, as it may be `workers`.
+      do { return try client.perform(.explain(subject), for: host) } catch {
+        guard let node = try? subcommand.lab.existingLabFolder().findMachine(subject), node != subject else {
+          throw error
+        }
+        return try client.perform(.explain(node), for: host)
+      }
+    default: break
+    }
+    return try client.perform(subcommand.command, for: host)
+  }
+
+  /// Replaces an address on this machine, as curl takes it, by the node and port to which it leads.
+  private func aimAtNode(_ load: LoadTestCommand, _ client: LabControlSocketClient) throws -> LoadTestCommand {
+    guard let url = load.url.wholeMatch(of: #/(\w+://)?(localhost|127\.[\d.]+)(:\d+)?(/.*)?/#) else { return load }
+    let address = "\(url.2 == "localhost" ? "127.0.0.1" : url.2)\(url.3 ?? ":80")"
+    let ports = try (client.get("/ports")["nodes"].array ?? []).flatMap { node in
+      (node["ports"].array ?? []).filter { $0["protocol"] == "tcp" }.map { (node: node, port: $0) }
+    }
+    // With `up --publish`, the gateway has the port's own number.
+    let match =
+      ports.first { $0.port["answersOn"].strings.contains(address) }
+      ?? ports.first { "127.0.0.1:" + $0.port["port"].text == address }
+    if let number = match?.port["port"].int, let name = match?.node["name"].string {
+      var aimed = load
+      aimed.url = "\(url.1 ?? "http://")\(name):\(number)\(url.4 ?? "")"
+      aimed.host = load.host ?? "\(url.2)\(url.3 ?? "")"
+      CommandLineIO.writeError("swarmlab: all requests go to \(name):\(number).")
+      return aimed
+    }
+    CommandLineIO.writeError(
+      "swarmlab: no node publishes a port at \(address); `\(typed("ports"))` lists those that do.")
+    return load
+  }
+
+  /// Injects or heals, and says which faults have begun and ended.
+  private func injectAndDescribe(_ words: [String], _ client: LabControlSocketClient) throws -> ControlReply {
+    func activeFaults() throws -> [(id: String, text: String, timeLeft: String)] {
+      try (client.get("/chaos")["rows"].array ?? []).dropFirst().map(\.strings).map { ($0[0], $0[1], $0[3]) }
+    }
+    let before = try activeFaults()
+    let reply = try client.perform(.fault(words), for: host)
+    guard case .fault(let outcome) = reply, outcome.reason == nil else { return reply }
+    let after = try activeFaults()
+    let ended = before.filter { !after.map(\.id).contains($0.id) }.map { "\($0.text) has ended." }
+    let begun = after.filter { !before.map(\.id).contains($0.id) }.map { fault in
+      "\(fault.text). \(fault.timeLeft.isEmpty ? "Heal it" : "It heals by itself, or") with `\(typed("chaos")) heal \(fault.id)`."
+    }
+    let once = "\(words.joined(separator: " ")) is done. `\(typed("clock rewind"))` undoes it."
+    for line in (ended + begun).isEmpty ? [once] : ended + begun {
+      CommandLineIO.writeError("In \(subcommand.lab.name): \(line)".printable)
+    }
+    return reply
+  }
+
+  private func typed(_ verb: String) -> String { "\(CommandLineIO.program) \(verb)\(subcommand.lab.nameArgument)" }
+
+  /// Breaks sentences between words. Commands and quoted output stay whole, so that they can be copied.
+  private func wrapped(_ text: String) -> String {
+    let columns = host.terminalSize?.columns ?? 0
+    let width = columns < 40 ? 80 : columns
+    let lines = text.split(separator: "\n", omittingEmptySubsequences: false).map { line -> String in
+      if line.count <= width || line.starts(with: /\s+(?:swarmlab |\| |(?:See also: )?\S+# )/) { return String(line) }
+      let lead = line.prefixMatch(of: /\s*(?:- |\d+\. )?/)?.output ?? ""
+      let rows = line.dropFirst(lead.count).split(separator: " ")
+        .wrapped(toWidth: width, firstIndent: lead.count, indent: lead.count, widthOfWord: \.count)
+      return lead + rows.map { $0.joined(separator: " ") }.joined(separator: "\n" + "".padded(to: lead.count))
+    }
+    return lines.joined(separator: "\n")
+  }
+}

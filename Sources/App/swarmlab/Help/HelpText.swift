@@ -1,0 +1,35 @@
+/// What swarmlab adds to the help that the argument parser writes.
+enum HelpText {
+  /// For `swarmlab`, `swarmlab -h` and `swarmlab help`. It fits a terminal of 80×24 with a prompt.
+  static let overview: String = """
+    Simulate a Docker Swarm cluster. A running cluster is called a lab.
+
+    Learn:
+      up, stop, down     Start a lab, stop it, or delete it
+      ls, status, ports  List the labs, a lab's nodes, or its published ports
+      docker, exec       Run docker, or any command on a node
+      env, shell         Point your own docker, curl and ssh at a lab
+      chaos, load        Inject and heal faults, and count the lost requests
+      clock              Pause, advance or rewind time
+      dashboard          Watch the lab in a browser
+    Teach:
+      lab                List, run and test lessons
+      class              Give each student a swarm, from one link
+    Check your own swarm:
+      explain            Say what is wrong, and what helps
+      plan               Show what a command would do
+      experiment         Test a stack file against failures
+
+    Example:
+      swarmlab up --managers 1 --workers 3 && swarmlab docker node ls
+
+    `swarmlab --help` lists every command. `swarmlab help up` describes one.
+    """
+
+  /// Moves the examples to the end, where a long help leaves them on the screen.
+  static func endingWithExamples(_ help: String) -> String {
+    let paragraphs = help.split(separator: "\n\n").map { $0.replacing(/\n+\z/, with: "") }
+    let examples = paragraphs.filter { $0.hasPrefix("Example") }
+    return (paragraphs.filter { !examples.contains($0) } + examples).joined(separator: "\n\n")
+  }
+}

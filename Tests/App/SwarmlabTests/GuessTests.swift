@@ -1,0 +1,93 @@
+import Foundation
+import Testing
+
+/// What someone types who knows docker, kind or minikube, and has not read the manual.
+@Suite struct GuessTests {
+  private let command: Command
+
+  init() throws { command = try Command() }
+
+  @Test(
+    "a neighbour's words get the exact command",
+    arguments: [
+      ("service ls", "docker service ls"), ("kill worker1", "chaos kill worker1"), ("rewind 5s", "clock rewind 5s"),
+      ("create cluster --name b", "up --name b"), ("logs worker1", "exec worker1 journalctl -u docker"),
+      ("up --nodes 3 -d", "up --managers 1 --workers 2"), ("ls -o json", "ls --json"), ("lab list", "lab ls"),
+      ("-p b status", "status --name b"), ("lab start 101", "up --lab 101"),
+      ("experiment -f a.yml", "experiment -c a.yml"), ("experiment --context b", "capture --context b swarm.json"),
+    ])
+  func pointer(typed: String, meant: String) throws {
+    let result = try command.run(typed.components(separatedBy: " "))
+    #expect(result.code == 64 && result.error.contains("swarmlab \(meant)`"), "\(result.error)")
+  }
+
+  @Test("every command names nodes alike, and docker outlives the first manager") func nodes() throws {
+    let found = try command.script(
+      """
+      swarmlab start --managers 3 --workers 2 --label workers:a=b >&2
+      swarmlab exec label:a hostname; swarmlab ssh leader 'echo $HOSTNAME'
+      swarmlab env workers || echo "status $?"
+      swarmlab chaos kill leader,worker1; swarmlab clock advance 2m >&2
+      swarmlab chaos ls --json | grep -o '"fault":"[^"]*'
+      swarmlab docker info -f '{{.Name}}' 2>&1
+      swarmlab status | grep -c '^manager[23] .*manager (leader)$'
+      """
+    ).lines
+    #expect(
+      found == [
+        "worker1", "worker2", "manager1", "status 1", #""fault":"kill manager1"#, #""fault":"kill worker1"#,
+        "swarmlab: manager1 is down, so this command goes to manager2.", "manager2", "1",
+      ])
+  }
+
+  @Test("load takes the address that curl takes") func load() throws {
+    let port = try freePort()
+    let result = try command.script(
+      """
+      swarmlab up --workers 0 >&2; swarmlab docker service create -d -p \(port):80 nginx >&2; swarmlab clock advance 20s >&2
+      swarmlab load localhost:\(port) --for 1s
+      """)
+    #expect(result.out.contains("10 requests, 0 lost"), "\(result.out)\(result.error)")
+  }
+
+  @Test("on a terminal, a fault says how to undo it, and explain wraps", .enabled(if: Command.has("python3")))
+  func terminal() throws {
+    let output = try command.script(
+      """
+      typed() { python3 -c 'import pty, sys; pty.spawn(sys.argv[1:])' swarmlab "$@" | tr -d '\\r'; }
+      swarmlab up --workers 1 >&2; typed chaos kill workers; swarmlab clock advance 1m >&2; typed explain
+      """
+    ).lines
+    #expect(output[0].contains("kill worker1.") && output[0].contains("chaos heal f1`"))
+    #expect(output.count > 5 && output.dropFirst().allSatisfy { $0.count <= 80 || $0.contains("# ") }, "\(output)")
+  }
+
+  @Test("bash completes faults, nodes, labs, lessons and flags") func completion() throws {
+    let found = try command.script(
+      """
+      swarmlab up --name five --workers 1 >&2; swarmlab completion bash >script
+      offer() { bash -c '. ./script; COMP_WORDS=(swarmlab "$@"); COMP_CWORD=$#; _swarmlab; echo "${COMPREPLY[@]}"' - "$@"; }
+      offer chaos slow-; offer chaos --name five kill w; offer down --name ''; offer up --lab 101; offer up --man
+      swarmlab down --name five >&2
+      """
+    ).lines
+    #expect(found == ["slow-link slow-disk", "worker1 workers", "five", "101", "--managers"])
+  }
+
+  @Test("the short help fits a terminal, and a long one ends with its examples") func help() throws {
+    let lines = try command.run("-h").out.components(separatedBy: "\n")
+    #expect(lines.count <= 24 && lines.allSatisfy { $0.count <= 80 })
+    #expect(try command.run("experiment", "-h").lines.last?.hasPrefix("  swarmlab experiment") == true)
+  }
+
+  @Test("--open replays a run's faults in a lab") func replay() throws {
+    let found = try command.script(
+      """
+      echo 'services: {web: {image: nginx}}' >stack.yml
+      swarmlab experiment -c stack.yml --fault 'cut worker2' --for 2s --open 'cut worker2' --replay >&2
+      swarmlab chaos ls | grep -o 'cut worker2'
+      """
+    )
+    #expect(found.lines == ["cut worker2"], "\(found.error)")
+  }
+}
