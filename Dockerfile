@@ -1,12 +1,14 @@
 # Builds the container image from a clone, for the engine's own architecture: docker build -t swarmlab .
 FROM swift:6.3-bookworm AS build
-RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates libcurl4
 WORKDIR /src
 COPY . .
-RUN sh scripts/build optimised && sh scripts/image-root .build/release/swarmlab /image
+# With the cache, a rebuild compiles only the changed modules and those that use them.
+RUN --mount=type=cache,target=/src/.build,sharing=locked sh scripts/build optimised && sh scripts/install /image
 
-FROM scratch
-COPY --from=build /image /
+FROM debian:12-slim
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git openssh-client && rm -rf /var/lib/apt/lists/*
+RUN useradd --uid 1000 --home-dir /data --shell /bin/bash swarmlab && mkdir -m 1777 /data && ln -s swarmlab /usr/bin/docker
+COPY --from=build /image /usr
 ENV PATH=/usr/local/bin:/usr/bin HOME=/data SHELL=/bin/bash
 USER 1000:1000
 WORKDIR /data

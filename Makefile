@@ -68,7 +68,7 @@ test-release: labs incidents released history chaos fuzz walk valgrind swiftbuil
 
 test-all: lint lint-scripts test test-slow compatibility macos test-integration test-release  ## every suite
 
-dist: build  ## write an archive, a .deb, a container image and checksums into dist/
+dist: build  ## write an archive, a .deb and checksums into dist/
 	@sh scripts/dist
 
 record-release:  ## build the last release, and record its results; ARGS=NAME for one file of the corpus

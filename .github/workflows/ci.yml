@@ -34,6 +34,14 @@ jobs:
           name: swarmlab-linux
           path: dist/
 
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+      - run: docker build --tag swarmlab .
+      - run: docker run --rm swarmlab lab test 100 101
+
   macos:
     runs-on: macos-26
     timeout-minutes: 90

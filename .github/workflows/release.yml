@@ -31,8 +31,26 @@ jobs:
           name: ${{ matrix.runner }}
           path: dist/swarmlab*
 
+  image:
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 120
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    steps:
+      - uses: actions/checkout@v5
+      - run: |
+          version=${GITHUB_REF_NAME#v}
+          docker build --tag swarmlab --tag "swarmlab:$version" .
+          docker run --rm swarmlab --version | grep -F "$version"
+          docker save --output "swarmlab-$version-linux-$(dpkg --print-architecture)-image.tar" swarmlab
+      - uses: actions/upload-artifact@v6
+        with:
+          name: image-${{ matrix.runner }}
+          path: swarmlab-*-image.tar
+
   publish:
-    needs: packages
+    needs: [packages, image]
     runs-on: ubuntu-24.04
     permissions:
       contents: write

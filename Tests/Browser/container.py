@@ -1,4 +1,4 @@
-"""The container image in $SWARMLAB_IMAGE, on a Docker of the test's own, with the lines of the installation guide."""
+"""The Dockerfile's last stage around $SWARMLAB, on a Docker of the test's own, with the lines of the documentation."""
 
 import json
 import os
@@ -26,6 +26,18 @@ def documented(beginning):
     """The guide's one line that begins so."""
     [line] = [line for line in GUIDE if line.startswith(beginning)]
     return line
+
+
+def build_image():
+    """Builds the image on the files in $BASE_IMAGE, without the stage that compiles."""
+    last_stage = "".join((ROOT / "Dockerfile").read_text().partition("FROM debian")[1:])
+    subprocess.run(["docker", "import", os.environ["BASE_IMAGE"], last_stage.split()[1]], check=True)
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run(["sh", ROOT / "scripts/install", folder + "/image", os.environ["SWARMLAB"]], check=True)
+        pathlib.Path(folder, "Dockerfile").write_text("FROM scratch AS build\nCOPY image /image\n" + last_stage)
+        subprocess.run(
+            ["docker", "build", "--network", "none", "-t", "swarmlab", folder], check=True,
+            env=dict(os.environ, DOCKER_BUILDKIT="0"))
 
 
 class Container(desk_test.Desk):
@@ -165,18 +177,30 @@ class Container(desk_test.Desk):
         self.assertTrue(ask(own + "chaos", {"words": ["kill", "worker1"]})[1]["moot"])
         self.assertEqual(self.stop("class"), 0)
 
-    def test_the_dockerfile_gives_the_same_settings(self):
-        last_stage = (ROOT / "Dockerfile").read_text().partition("FROM scratch")[2]
-        (self.folder / "Dockerfile").write_text("FROM busybox AS build\nCOPY . /image\nFROM scratch" + last_stage)
-        self.sh("DOCKER_BUILDKIT=0 docker build -t built .")
-        built, packed = (image["Config"] for image in json.loads(self.sh("docker inspect built swarmlab")))
-        for name in ["Entrypoint", "Cmd", "User", "WorkingDir", "Env", "Volumes"]:
-            self.assertEqual(built[name], packed[name], name)
+    def test_the_readme_works_in_the_container(self):
+        readme = (ROOT / "README.md").read_text()
+        self.sh(re.search(r"(?m)^docker run .*", readme)[0].replace("swarmlab:/data", "readme:/data"))
+        self.addCleanup(self.sh, "docker rm -f lab")
+        self.printed("lab", "Dashboard")
+        section = readme.partition("## Learn")[2].partition("## Teach")[0].replace("./swarmlab", "swarmlab")
+        serve, fail, lesson = (re.findall(r"(?m)^\$ (.*)", block) for block in section.split("```console")[1:])
+
+        def inside(lines):
+            (self.folder / "typed").write_text("\n".join(lines))
+            return self.sh('docker exec lab bash -ec "$(cat typed)"')
+
+        self.assertIn("Welcome to nginx", inside(serve))
+        self.assertIn("Welcome to nginx", self.sh(serve[-1]))
+        self.assertIn("worker2 is down", inside(fail))
+        link = inside(["sleep 3", *lesson[:-1]]).split()[-1]
+        self.assertEqual(self.printed("lab", r"Dashboard: +(\S+)", 2), link)
+        self.assertEqual(ask(link + "chaos", {"words": ["kill", "worker1"]})[0], 200)
+        self.assertIn("OpenSSH", inside([lesson[-1], "ssh -V 2>&1"]))
 
 
 if __name__ == "__main__":
     isolate()
     with Dockerd() as engine:
         os.environ.update(DOCKER_HOST=engine.host, DOCKER_CONFIG=engine.root + "/client")
-        subprocess.run(["docker", "load", "-i", os.environ["SWARMLAB_IMAGE"]], check=True)
+        build_image()
         unittest.main()
