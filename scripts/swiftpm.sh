@@ -13,13 +13,14 @@ fi
 # A plain `swift build` has other flags. If the two shared a folder, each would recompile what the other has built.
 quick_scratch=.build/quick
 
-# LLVM's SLP vectoriser takes a fifth of an optimised module's time, on the code that copies large structs.
+# LLVM's SLP vectoriser takes up to a fifth of an optimised module's time, on the code that copies large structs.
 shared_flags='-Xswiftc -Xllvm -Xswiftc -vectorize-slp=false'
-# Without this, each file of a module gets its own copy of that code.
-[ "$build_system" != native ] || shared_flags="$shared_flags -Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission"
 
+quick_flags=$shared_flags
+# Without single-module emission, each file gets its own copy of the code that copies a struct.
+[ "$build_system" != native ] || quick_flags="$quick_flags -Xswiftc -Xfrontend -Xswiftc -enable-single-module-llvm-emission"
+quick_flags="$quick_flags -Xswiftc -gnone"
 # Compiling whole modules saves minutes, but Swift Build fails if a flag asks for that.
-quick_flags="$shared_flags -Xswiftc -gnone"
 if [ "$build_system" = native ]; then
   for flag in -wmo -disable-batch-mode -num-threads "$(getconf _NPROCESSORS_ONLN)" -no-emit-module-separately-wmo; do
     quick_flags="$quick_flags -Xswiftc $flag"
