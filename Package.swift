@@ -22,10 +22,6 @@ let standard: [SwiftSetting] =
 /// For the modules that buy the most speed per second of build time: these are optimised in the quick build too.
 let alwaysOptimised: [SwiftSetting] = standard + [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
-/// The same for modules with generic types, which the other optimised modules can then specialise.
-let alwaysSpecialised: [SwiftSetting] =
-  alwaysOptimised + [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .debug))]
-
 /// The quick build writes no index, but SwiftPM needs one of the test modules.
 let indexing: [SwiftSetting] =
   testBuild.map { [.unsafeFlags(["-index-store-path", $0 + "/index/store", "-index-ignore-system-modules"])] } ?? []
@@ -68,11 +64,11 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-collections", exact: "1.6.0"),
   ],
   targets: [
-    module("Core", "SimBase", settings: alwaysSpecialised),
+    module("Core", "SimBase", settings: alwaysOptimised),
     module("Core", "Archives", ["SimBase"], settings: alwaysOptimised),
     module("Core", "Crypto", ["SimBase"], settings: alwaysOptimised),
     module("Core", "GoTemplate", ["SimBase"]),
-    module("Core", "SimKernel", ["SimBase"], settings: alwaysSpecialised),
+    module("Core", "SimKernel", ["SimBase"], settings: alwaysOptimised),
     module("Core", "YAML", ["SimBase"]),
     module("Core", "EngineTypes", ["Crypto"], settings: alwaysOptimised),
     module("Core", "JQ", ["EngineTypes"]),
@@ -88,7 +84,7 @@ let package = Package(
     module("Host", "Dataplane", ["Engine", "SimKernel"]),
     module("Host", "Personas", ["Engine", "YAML"]),
 
-    module("Swarm", "Raft", ["SimBase"], settings: alwaysSpecialised),
+    module("Swarm", "Raft", ["SimBase"], settings: alwaysOptimised),
     module("Swarm", "SwarmModel", ["EngineTypes", "GoTemplate"]),
     module("Swarm", "SwarmStore", ["SwarmModel"]),
     module("Swarm", "SwarmManager", ["Addresses", "SwarmStore"]),
