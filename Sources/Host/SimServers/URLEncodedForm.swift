@@ -75,7 +75,7 @@ enum JSONFieldScanner {
   }
 
   private static func parseValue(_ json: [UInt8], from start: Int) -> [UInt8] {
-    let start = json[start...].firstIndex { $0 > 32 } ?? json.count
+    let start: Int = json[start...].firstIndex { $0 > 32 } ?? json.count
     if start < json.count, json[start] == UInt8(ascii: "\"") { return parseString(json, from: start).text }
     var depth = 0
     var index = start
