@@ -108,7 +108,7 @@ struct LineEditor: Sendable {
     line.replaceSubrange(range, with: new)
     cursor += new.count
     let blanks = [UInt8](repeating: 32, count: max(0, range.count - new.count))
-    return movement + line[range.lowerBound...].joined() + blanks
+    return movement + Array(line[range.lowerBound...].joined()) + blanks
       + backspaces(count: blanks.count + line.count - cursor)
   }
 

@@ -62,7 +62,7 @@ enum MachineHelpFormatter {
       let width = ((heads.map(\.count).max() ?? 0) + 1 + 7) / 8 * 8
       for (line, head) in zip(block, heads) {
         let tabs = (width - head.count + 7) / 8
-        result.append(head + String(repeating: "\t", count: tabs) + line.dropFirst(head.count + 1))
+        result.append(String(head) + String(repeating: "\t", count: tabs) + String(line.dropFirst(head.count + 1)))
       }
       start += block.count
     }
