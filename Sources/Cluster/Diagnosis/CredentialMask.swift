@@ -40,7 +40,7 @@ struct CredentialMask {
     if let rest = word.suffix(after: "://"), let at = rest.lastIndex(of: "@"), let colon = rest.firstIndex(of: ":"),
       colon < at, !rest[..<colon].contains("/")
     {
-      return word.dropLast(rest.count) + rest[...colon] + placeholder + rest[at...]
+      return "\(word.dropLast(rest.count))\(rest[...colon])\(placeholder)\(rest[at...])"
     }
     for separator in ["=", "\":\""] {
       guard let value = word.suffix(after: separator), !value.isEmpty else { continue }

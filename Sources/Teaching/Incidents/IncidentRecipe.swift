@@ -94,7 +94,7 @@ package struct IncidentRecipe: Sendable {
   var neededPlaceholders: Set<String> {
     let texts = [breakCommands, repairCommands, lookCommands, claims, keptGoal?.goal ?? "", repairedCommand ?? ""]
     let sentences = [hint, story, prevention ?? story].flatMap { [$0.text(inKorean: false), $0.text(inKorean: true)] }
-    return Set((texts + sentences + values.choices.values.joined()).flatMap(\.placeholders))
+    return Set((texts + sentences + Array(values.choices.values.joined())).flatMap(\.placeholders))
       .subtracting(values.choices.keys)
   }
 

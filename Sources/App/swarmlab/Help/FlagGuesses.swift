@@ -50,7 +50,7 @@ enum FlagGuesses {
   private static func corrections(of words: [String], labs: [String]) -> [[String]] {
     words.indices.dropFirst().flatMap { index -> [[String]] in
       func replacing(_ count: Int, with others: String...) -> [String] {
-        Array(words[..<index] + others + words.dropFirst(index + count))
+        Array(words[..<index]) + others + Array(words[(index + count)...])
       }
       let (word, next) = (words[index], words.dropFirst(index + 1).first ?? "")
       if ["-o", "--output", "--format"].contains(word), next == "json" { return [replacing(2, with: "--json")] }

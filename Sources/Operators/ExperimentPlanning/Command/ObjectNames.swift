@@ -30,7 +30,7 @@ struct ObjectNames: Sendable {
     else { return target }
     let matching = candidates.filter { $0.id.hasPrefix(match.2) }
     guard matching.count == 1 else { return target }
-    return target[..<match.2.startIndex] + matching[0].name + target[match.2.endIndex...]
+    return "\(target[..<match.2.startIndex])\(matching[0].name)\(target[match.2.endIndex...])"
   }
 
   /// Returns an error of the copy's manager with names in place of its IDs.

@@ -27,9 +27,11 @@ extension Baseline {
 
   private func lines(of stacks: StoredStacks) -> [String] {
     let documents = YAMLWriter.serialize(["stacks": .object(stacks.documents.map { JSON.Field($0.key, $0.value) })])
-    return ["found:"] + found.map { "  - " + yamlScalar($0) } + ["ports:"]
-      + interface.ports.flatMap { Self.section($0.key, of: $0.value) }.map { "  " + $0 }
-      + Self.section("files", of: stacks.files) + [documents + "end: true"]
+    var lines: [String] = ["found:"] + found.map { "  - " + yamlScalar($0) }
+    lines.append("ports:")
+    lines += interface.ports.flatMap { Self.section($0.key, of: $0.value) }.map { "  " + $0 }
+    lines += Self.section("files", of: stacks.files)
+    return lines + [documents + "end: true"]
   }
 
   private var linesOfFormat1: [String] {

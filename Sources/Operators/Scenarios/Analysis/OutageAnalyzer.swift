@@ -109,13 +109,15 @@ struct OutageAnalyzer {
   private var lostQuorum: ExperimentFinding {
     let count = plan.cluster.managers
     let lost = plan.cluster.nodes.filter { $0.isManager && ($0.isDown || impact.lostNodes.contains($0.name)) }
-    let remedy =
+    let nextOddCount: Int = count.isMultiple(of: 2) ? count + 1 : count + 2
+    let needed: Int = max(nextOddCount, lost.count * 2 + 1)
+    let remedy: String =
       if count < 3 {
         "Run 3 managers\(plan.spec.captured == nil ? " (--managers 3)" : ""), so that one may fail."
       } else if impact.zone != nil {
         "Place the managers in three zones, so that no zone has half of them."
       } else {
-        "Run \(max(count + 2 - (1 - count % 2), lost.count * 2 + 1)) managers, or keep so many from failing together."
+        "Run \(needed) managers, or keep so many from failing together."
       }
     let cause = lost.isEmpty ? "" : " with \(lost.count) of \(count) managers"
     return ExperimentFinding(
