@@ -13,6 +13,7 @@ import Testing
       ("service ls", "docker service ls"), ("kill worker1", "chaos kill worker1"), ("rewind 5s", "clock rewind 5s"),
       ("create cluster --name b", "up --name b"), ("logs worker1", "exec worker1 journalctl -u docker"),
       ("up --nodes 3 -d", "up --managers 1 --workers 2"), ("ls -o json", "ls --json"), ("lab list", "lab ls"),
+      ("delete", "down"), ("delete -p b", "down --name LAB"), ("delete node worker1", "down --name LAB"),
       ("-p b status", "status --name b"), ("lab start 101", "up --lab 101"),
       ("experiment -f a.yml", "experiment -c a.yml"), ("experiment --context b", "capture --context b swarm.json"),
     ])

@@ -72,8 +72,7 @@ enum VerbGuesses {
     case ("create", _), ("init", _), ("cluster", "create"), ("cluster", "start"):
       return typing("up", then: Array(rest.drop { ["cluster", "create", "start"].contains($0) }))
     case ("delete", _), ("destroy", _), ("rm", _), ("reset", _), ("prune", _), ("cluster", "delete"):
-      return
-        "\(quoted(["down"] + rest.drop { $0 != "--name" })) deletes a lab with its data, and \(quoted(["stop"])) keeps the data."
+      return deleting(rest.filter { !["cluster", "delete"].contains($0) })
     case ("get", "nodes"), ("nodes", _), ("ip", _), ("leader", _): return typing("status")
     case ("get", "services"), ("get", "pods"), ("services", _): return typing("docker", "service", "ls")
     case ("get", _), ("cluster", _), ("clusters", _), ("profile", _): return typing("ls")
@@ -104,6 +103,13 @@ enum VerbGuesses {
     if FaultVerb(name: verb) != nil { return typing("chaos", verb, then: rest) }
     let group = SwarmlabCommand.verbs.first { $0.verbs.contains { $0._commandName == verb } }
     return group.map { typing($0._commandName, verb, then: rest) }
+  }
+
+  /// If the user has named anything, a plain `down` would delete the default lab in its place.
+  private static func deleting(_ words: [String]) -> String {
+    let labs = (try? LabFolderLocator.current())?.labs.map(\.name) ?? []
+    let lab: [String] = words.isEmpty ? [] : ["--name", words.last(where: labs.contains) ?? "LAB"]
+    return "\(quoted(["down"] + lab)) deletes a whole lab with its data, and \(quoted(["stop"] + lab)) keeps the data."
   }
 
   private static var addingNode: String {
