@@ -75,7 +75,7 @@ let package = Package(
 
     module("Host", "Addresses", ["SimBase"]),
     module("Host", "Shell", ["Archives", "Crypto", "JQ"]),
-    module("Host", "SimSockets", ["EngineTypes"]),
+    module("Host", "SimSockets", ["EngineTypes"], settings: alwaysOptimised),
     module("Host", "NetTools", ["SimSockets"]),
     module("Host", "ImageCatalog", ["EngineTypes"]),
     module("Host", "SimServers", ["ImageCatalog", "SimSockets", "YAML"]),
@@ -86,7 +86,7 @@ let package = Package(
 
     module("Swarm", "Raft", ["SimBase"], settings: alwaysOptimised),
     module("Swarm", "SwarmModel", ["EngineTypes", "GoTemplate"]),
-    module("Swarm", "SwarmStore", ["SwarmModel"]),
+    module("Swarm", "SwarmStore", ["SwarmModel"], settings: alwaysOptimised),
     module("Swarm", "SwarmManager", ["Addresses", "SwarmStore"]),
     module("Swarm", "SwarmWorker", ["Engine", "SwarmModel"]),
     module("Swarm", "Causes", ["EngineTypes"]),

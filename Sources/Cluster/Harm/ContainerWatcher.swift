@@ -13,6 +13,8 @@ package struct ContainerWatcher {
   private let nodeNames: SortedMap<String, String>
   /// For each machine, its engine's `containerRevision` at the last look, and its containers with data.
   private var machines: [(revision: UInt64?, containers: [DataLedger.Container])] = []
+  /// The world's hash at the last look. Every event and input changes it.
+  private var lastHash: UInt64?
   /// Whether each service that was seen has data.
   private var followsService: [String: Bool] = [:]
 
@@ -41,10 +43,11 @@ package struct ContainerWatcher {
 
   /// Looks at the machines whose containers have changed.
   package mutating func observe(_ world: World) {
+    if exchange(&lastHash, with: world.replayHash) == world.replayHash { return }
     var hasChanged = false
     for host in world.hosts {
       while machines.count <= host.index { machines.append((nil, [])) }
-      let revision = world[host].isUp ? world[host].engine.containerRevision : nil
+      let revision = world.containerRevision(of: host)
       if revision == machines[host.index].revision { continue }
       let containers = revision == nil ? [] : containers(on: host, in: world)
       hasChanged = hasChanged || !containers.isEmpty || !machines[host.index].containers.isEmpty

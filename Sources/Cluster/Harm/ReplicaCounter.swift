@@ -19,6 +19,8 @@ package struct ReplicaCounter {
   package let services: [String]
   private let serviceIndices: [String: Int]
   private var counts: ReplicaCounts
+  /// The world's hash and the observer at the previous count. Every event and input changes the hash.
+  private var lastCount: (hash: UInt64, observer: HostID)?
   /// For each node, the engine's `containerRevision` when its tasks were counted; nil if they are not in the counts.
   private var revisions: [UInt64?] = []
   private var tasksByNode: [[CountedTask]] = []
@@ -36,13 +38,15 @@ package struct ReplicaCounter {
   /// Returns the current counts. If no service's counts changed, the result shares its storage with the previous one,
   /// so that comparing the two is cheap.
   package mutating func count(in world: World, from observer: HostID) -> ReplicaCounts {
+    if let lastCount, lastCount == (world.replayHash, observer) { return counts }
+    lastCount = (world.replayHash, observer)
     for host in world.hosts {
       let index = host.index
       while revisions.count <= index {
         revisions.append(nil)
         tasksByNode.append([])
       }
-      let revision = world.isResponsive(host, from: observer) ? world[host].engine.containerRevision : nil
+      let revision = world.isResponsive(host, from: observer) ? world.containerRevision(of: host) : nil
       if revision == revisions[index] { continue }
       revisions[index] = revision
       add(-1, for: tasksByNode[index])
@@ -114,18 +118,19 @@ package struct ReplicaCounter {
 
 extension World {
   fileprivate func isResponsive(_ host: HostID, from observer: HostID) -> Bool {
-    self[host].isUp && !isFrozen(host) && canExchangePackets(between: observer, and: host)
+    // The quick build would copy the world for each `&&`.
+    guard self[host].isUp, !isFrozen(host) else { return false }
+    return canExchangePackets(between: observer, and: host)
   }
 
   fileprivate func leaderWithQuorum(reachableFrom observer: HostID) -> HostID? {
-    leaders.first { leader in
-      guard isResponsive(leader, from: observer) else { return false }
+    for leader in leaders where isResponsive(leader, from: observer) {
       var missingVotes = self[leader].raftMemberCount / 2 + 1
-      for host in hosts where self[host].isManager && isResponsive(host, from: leader) {
-        missingVotes -= 1
-        if missingVotes == 0 { return true }
+      for host in hosts where self[host].isManager {
+        if isResponsive(host, from: leader) { missingVotes -= 1 }
+        if missingVotes == 0 { return leader }
       }
-      return false
     }
+    return nil
   }
 }

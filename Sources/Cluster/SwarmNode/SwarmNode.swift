@@ -137,6 +137,10 @@ public struct SwarmNode: Sendable {
     unsafeAddress { docker.address }
     _modify { yield &docker.value }
   }
+  /// Returns the address of a node's engine, for an `unsafeAddress` accessor.
+  package static func addressOfEngine(in node: UnsafePointer<SwarmNode>) -> UnsafePointer<Engine> {
+    node.pointee.docker.address
+  }
   /// The node's swarm state, as `docker info` shows it.
   public var localState: LocalNodeState { swarm?.state ?? .inactive }
   /// The node's ID within its swarm; nil outside a swarm or before an ID is assigned.
@@ -253,8 +257,8 @@ public struct SwarmNode: Sendable {
   // MARK: Events
 
   /// Whether swarm request results, engine events or store changes are waiting to be delivered to this node's Engine
-  /// API.
-  public var hasPendingEvents: Bool { !completions.isEmpty || !notices.isEmpty || !storeEvents.isEmpty }
+  /// API. The method is `mutating` only so that its caller does not copy the node.
+  public mutating func hasPendingEvents() -> Bool { !completions.isEmpty || !notices.isEmpty || !storeEvents.isEmpty }
 
   /// Removes and returns the queued results of swarm requests, oldest first.
   public mutating func drainSwarmRequestResults() -> [(request: RequestID, completion: SwarmRequestResult)] {

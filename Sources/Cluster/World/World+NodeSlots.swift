@@ -1,3 +1,4 @@
+import Engine
 import EngineAPI
 import Shell
 import SimBase
@@ -25,10 +26,18 @@ extension World {
       }
     }
 
+    /// Reads a node's engine in place. Code that runs at every event uses this, because `self[host].engine` copies the
+    /// world and the node in the quick build.
+    subscript(engineOf host: HostID) -> Engine {
+      unsafeAddress { SwarmNode.addressOfEngine(in: address(ofNode: host)) }
+    }
+
     /// Returns the address of a node in its box, for an `unsafeAddress` accessor.
     func address(ofNode host: HostID) -> UnsafePointer<SwarmNode> {
-      places[host.index].address.pointer(to: \.node).unsafelyUnwrapped
+      (UnsafeRawPointer(places[host.index].address) + Self.nodeOffset).assumingMemoryBound(to: SwarmNode.self)
     }
+
+    private static let nodeOffset: Int = MemoryLayout<NodeSlot>.offset(of: \.node).unsafelyUnwrapped
 
     mutating func appendSlot(_ slot: NodeSlot) {
       places.append(CopyOnWriteBox(slot))

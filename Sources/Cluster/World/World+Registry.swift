@@ -12,7 +12,7 @@ extension World {
   /// Answers the requests that a node's engine has made to image registries. Repeats until the engine has no more
   /// requests.
   mutating func answerRegistryCalls(from host: HostID, into out: inout Outbox<EngineResponsePart>) {
-    while self[host].engine.hasRegistryCalls {
+    while !nodeSlots[engineOf: host].queues.registryCalls.isEmpty {
       for call in drainRegistryCalls(of: host) {
         if call.listsPlatforms { announceArchitectures(to: host) }
         let reply = performRegistryCall(call, from: host)

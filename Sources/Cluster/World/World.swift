@@ -223,6 +223,10 @@ public struct World: Sendable {
   public func node(_ host: HostID) -> SwarmNode { nodeSlots[host].node }
   /// Gives read-only access to a node without copying it.
   public subscript(host: HostID) -> SwarmNode { unsafeAddress { nodeSlots.address(ofNode: host) } }
+  /// Returns a counter that changes with a node's containers; nil if the node is down.
+  package func containerRevision(of host: HostID) -> UInt64? {
+    self[host].isUp ? nodeSlots[engineOf: host].containerRevision : nil
+  }
   /// Returns the node with this name; nil if there is none.
   public func host(named name: String) -> HostID? {
     hosts.first { plan.nodes[$0.index].name == name } ?? machine(withAlias: name)
@@ -443,15 +447,17 @@ public struct World: Sendable {
       body(&slot, now, &out)
       slot.resumeOpenRequests(at: now, into: &out)
     }
-    if self[host].engine.hasRegistryCalls { answerRegistryCalls(from: host, into: &out) }
-    if self[host].engine.hasEndpointEvents { applyEndpointEvents(of: host) }
-    if self[host].engine.hasChanges { wakeProbes(afterChangesAt: host) }
+    if !nodeSlots[engineOf: host].queues.registryCalls.isEmpty { answerRegistryCalls(from: host, into: &out) }
+    if !nodeSlots[engineOf: host].queues.endpointEvents.isEmpty { applyEndpointEvents(of: host) }
+    if !nodeSlots[engineOf: host].queues.changes.isEmpty { wakeProbes(afterChangesAt: host) }
     if !faults.active.isEmpty { updateFaults(afterEventAt: host) }
-    if self[host].engine.hasNetworkCalls { performProgramNetworkCalls(from: host) }
-    if self[host].engine.hasStartDependencies { connectStartingContainersToServers(on: host) }
+    if !nodeSlots[engineOf: host].queues.networkCalls.isEmpty { performProgramNetworkCalls(from: host) }
+    if !nodeSlots[engineOf: host].queues.startDependencies.isEmpty { connectStartingContainersToServers(on: host) }
     if !shareMounts.isEmpty { syncFileShareVolumes(of: host, downloadingEvenIfUnmodified: false) }
-    if self[host].engine.hasRealActions { collectRequestsToRealDocker(from: host) }
-    if host == laptop, self[host].engine.hasMachineEvents { queueMachineLifecycleEvents() }
+    if nodeSlots[engineOf: host].config.real != nil, self[host].engine.hasRealActions {
+      collectRequestsToRealDocker(from: host)
+    }
+    if host == laptop, !nodeSlots[engineOf: host].queues.machineEvents.isEmpty { queueMachineLifecycleEvents() }
     syncNodeAndContainerFiles(afterEventAt: host)
     routeResponseParts(in: &out)
     scheduleNetworkEvents(cause: cause)
@@ -529,7 +535,7 @@ public struct World: Sendable {
 extension World.NodeSlot {
   /// Resumes the node's open API requests. Repeats until the requests and the node stop producing events.
   mutating func resumeOpenRequests(at now: Instant, into out: inout Outbox<EngineResponsePart>) {
-    while node.hasPendingEvents || service.canServeQueuedRequests(on: node) {
+    while node.hasPendingEvents() || service.canServeQueuedRequests(on: &node) {
       service.deliverNodeEvents(on: &node, at: now, into: &out)
     }
   }

@@ -66,7 +66,12 @@ public struct HexID<Tag>: Hashable, Comparable, Sendable {
   }
 
   /// The first twelve digits, as `docker ps` and other listings show them.
-  public var short: String { String(description.prefix(12)) }
+  public var short: String {
+    String(unsafeUninitializedCapacity: 12) { text in
+      for digit in 0..<12 { text[digit] = hexDigits[Int(a >> UInt64(60 - 4 * digit) & 15)] }
+      return 12
+    }
+  }
 }
 
 extension HexID: CustomStringConvertible {

@@ -74,13 +74,10 @@ public enum EndpointRecordChange: Sendable, Equatable {
 
 /// Announces containers' network endpoints to the other nodes of the swarm.
 extension Engine {
-  /// Whether any endpoint events are waiting to be collected by `drainEndpointEvents`.
-  public var hasEndpointEvents: Bool { !memory.endpointEvents.isEmpty }
-
   /// Removes and returns the pending endpoint events, oldest first.
   public mutating func drainEndpointEvents() -> [EndpointRecordChange] {
-    defer { memory.endpointEvents = [] }
-    return memory.endpointEvents
+    defer { queues.endpointEvents = [] }
+    return queues.endpointEvents
   }
 
   /// Adds a ready task's container to its service's load balancer and announces its DNS names.
@@ -124,7 +121,7 @@ extension Engine {
   /// Queues an endpoint change to be gossiped to other nodes. If the engine is not part of a lab, there are no other
   /// nodes and the change is discarded.
   mutating func queueEndpointEvent(_ event: EndpointRecordChange) {
-    if config.isConnectedToLab { memory.endpointEvents.append(event) }
+    if config.isConnectedToLab { queues.endpointEvents.append(event) }
   }
 }
 

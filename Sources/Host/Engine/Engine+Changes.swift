@@ -10,13 +10,10 @@ public enum EngineChange: Sendable {
 
 /// Records which containers change, so that probes, health checks and replica counts need not look at the others.
 extension Engine {
-  /// Whether any changes are waiting to be collected by `drainChanges`.
-  public var hasChanges: Bool { !memory.changes.isEmpty }
-
   /// Removes and returns the changes since the last call, oldest first.
   public mutating func drainChanges() -> [EngineChange] {
-    defer { memory.changes = [] }
-    return memory.changes
+    defer { queues.changes = [] }
+    return queues.changes
   }
 
   /// Records that a container may answer differently from now on, and wakes its health check.
@@ -40,6 +37,6 @@ extension Engine {
   }
 
   mutating func publish(_ change: EngineChange) {
-    if config.isConnectedToLab { memory.changes.append(change) }
+    if config.isConnectedToLab { queues.changes.append(change) }
   }
 }

@@ -14,6 +14,8 @@ extension Engine {
   /// Kills the engine and its containers. Only the disk survives, and `boot` restores from it.
   public mutating func crash() {
     memory = EngineVolatileState()
+    queues = EngineQueues()
+    deadlines = DeadlineHeap()
     containerRevision += 1
   }
 

@@ -87,7 +87,7 @@ extension Engine {
       exec.beginsAt = beginsAt
     }
     emitExecEvent(action: "exec_start: " + Engine.formatExecCommand(exec.spec.command), for: exec, at: now, into: &out)
-    memory.deadlines.set(.exec(number), to: beginsAt)
+    deadlines.set(.exec(number), to: beginsAt)
   }
 
   /// Formats a command as Docker's exec events do. A command without arguments has a trailing space.
@@ -199,9 +199,9 @@ extension Engine {
 
   mutating func rescheduleExecTimer(execNumber number: Int) {
     if let next = memory.execs[number]?.nextDeadline {
-      memory.deadlines.set(.exec(number), to: next)
+      deadlines.set(.exec(number), to: next)
     } else {
-      memory.deadlines.cancel(.exec(number))
+      deadlines.cancel(.exec(number))
     }
   }
 

@@ -98,7 +98,7 @@ extension Engine {
     _ containerNumber: ContainerNumber, withVolumes: Bool, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) {
-    memory.deadlines.cancel(.container(containerNumber))
+    deadlines.cancel(.container(containerNumber))
     memory.restarts[containerNumber] = nil
     memory.watches[containerNumber] = nil
     memory.seenMounts[containerNumber] = nil

@@ -29,13 +29,10 @@ public enum MachineLifecycleEvent: Sendable, Equatable {
 ///
 /// That engine runs only each container's main process. `World` simulates the node itself.
 extension Engine {
-  /// Whether any machine events are waiting to be collected by `drainMachineEvents`.
-  public var hasMachineEvents: Bool { !memory.machineEvents.isEmpty }
-
   /// Removes and returns the pending machine events, oldest first.
   public mutating func drainMachineEvents() -> [MachineLifecycleEvent] {
-    defer { memory.machineEvents = [] }
-    return memory.machineEvents
+    defer { queues.machineEvents = [] }
+    return queues.machineEvents
   }
 
   /// Returns whether a container represents a node.
@@ -84,7 +81,7 @@ extension Engine {
     for containerNumber: ContainerNumber, _ makeEvent: (ContainerID) -> MachineLifecycleEvent
   ) {
     if config.hostsMachines, isNodeContainer(containerNumber) {
-      memory.machineEvents.append(makeEvent(disk.containers[existing: containerNumber].id))
+      queues.machineEvents.append(makeEvent(disk.containers[existing: containerNumber].id))
     }
   }
 

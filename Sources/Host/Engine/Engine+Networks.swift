@@ -57,7 +57,10 @@ extension Engine {
   public var networks: [EngineNetwork] { disk.networks.values }
 
   /// The ID of the routing mesh's network, if it exists on this engine.
-  public var ingressNetwork: EngineNetworkID? { disk.networks.keys.first { disk.networks[existing: $0].isIngress } }
+  public var ingressNetwork: EngineNetworkID? {
+    let networks = disk.networks
+    return networks.keys.first { networks[existing: $0].isIngress }
+  }
 
   /// Returns the network with this ID, name or ID prefix.
   ///

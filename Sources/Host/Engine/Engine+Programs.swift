@@ -53,13 +53,10 @@ struct RunningNetworkProgram: Sendable {
 /// The engine does not carry their traffic. Its caller collects their network requests and delivers the results with
 /// `handleNetworkEvent`.
 extension Engine {
-  /// Whether any network requests from simulated clients or servers are waiting to be collected.
-  public var hasNetworkCalls: Bool { !memory.networkCalls.isEmpty }
-
   /// Removes and returns the pending requests of simulated network clients and servers, oldest first.
   public mutating func drainProgramNetworkRequests() -> [NetworkProgramRequest] {
-    defer { memory.networkCalls = [] }
-    return memory.networkCalls
+    defer { queues.networkCalls = [] }
+    return queues.networkCalls
   }
 
   /// Delivers a network event, such as a reply or an incoming connection, to a simulated client or server.
@@ -234,8 +231,8 @@ extension Engine {
 
   private mutating func endNetworkProgram(_ id: NetworkProgramID) {
     memory.programs[id] = nil
-    memory.deadlines.cancel(.program(id))
-    memory.networkCalls.append(.ended(id))
+    deadlines.cancel(.program(id))
+    queues.networkCalls.append(.ended(id))
   }
 
   // MARK: Steps
@@ -293,7 +290,7 @@ extension Engine {
       replaySkippedHealthChecks(upTo: now)
       recordChange(of: program.container)
     }
-    if let due { memory.deadlines.set(.program(id), to: due) } else { memory.deadlines.cancel(.program(id)) }
+    if let due { deadlines.set(.program(id), to: due) } else { deadlines.cancel(.program(id)) }
     var inputs: [ProcessInput] = []
     for action in actions.drain() {
       inputs += performNetworkAction(action, of: id, role: program.role, in: program.container, at: now, into: &out)
@@ -362,7 +359,7 @@ extension Engine {
       try? files.makeDirectory(path, createsParents: true, at: now)
       checkInFiles(files, of: containerNumber, at: now)
     default:
-      memory.networkCalls.append(.order(id, in: disk.containers[existing: containerNumber].id, action))
+      queues.networkCalls.append(.order(id, in: disk.containers[existing: containerNumber].id, action))
     }
     return []
   }

@@ -91,7 +91,7 @@ extension Engine {
       reference: reference.withDefaultTag, login: login, platform: platform,
       reportsChecksums: !config.daemon.usesContainerdImageStore, answersAt: answersAt, nextDeadline: answersAt,
       endsAt: .distantFuture)
-    memory.deadlines.set(.pull(id), to: answersAt)
+    deadlines.set(.pull(id), to: answersAt)
     return id
   }
 
@@ -101,7 +101,7 @@ extension Engine {
   /// Cancels a pull and discards its partial downloads.
   public mutating func cancelPull(_ id: ImagePullID) {
     memory.pulls[id] = nil
-    memory.deadlines.cancel(.pull(id))
+    deadlines.cancel(.pull(id))
   }
 
   mutating func continuePull(_ id: ImagePullID, at now: Instant, into out: inout Outbox<EngineClientNotification>) {
@@ -120,7 +120,7 @@ extension Engine {
         }
       } catch {
         memory.pulls[id] = nil
-        memory.deadlines.cancel(.pull(id))
+        deadlines.cancel(.pull(id))
         out.post(.pulled(id, error))
         return
       }
@@ -133,7 +133,7 @@ extension Engine {
     }
     // Report progress every 100 ms, which is enough for a progress bar.
     pull.nextDeadline = min(pull.endsAt, now + .milliseconds(100))
-    memory.deadlines.set(.pull(id), to: pull.nextDeadline)
+    deadlines.set(.pull(id), to: pull.nextDeadline)
     memory.pulls[id] = pull
     out.post(.pullProgressed(id))
   }

@@ -44,7 +44,7 @@ extension Engine {
     let duration = Engine.transferDuration(of: bytes, bytesPerSecond: config.costs.downloadRate)
     let endsAt = now + randomDelay(config.costs.manifest) + duration
     memory.pushes[id] = ActiveImagePush(reference: reference, image: image, login: login, endsAt: endsAt)
-    memory.deadlines.set(.push(id), to: endsAt)
+    deadlines.set(.push(id), to: endsAt)
     return id
   }
 

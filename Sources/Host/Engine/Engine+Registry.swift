@@ -108,13 +108,10 @@ extension RegistryImageStore {
 /// Registry traffic is not simulated as packets. Instead, the cluster simulation (`World`) passes each request directly
 /// to the engine that runs the registry's container. That engine stores the pushed images.
 extension Engine {
-  /// Whether any registry requests are waiting to be collected by `drainRegistryCalls`.
-  public var hasRegistryCalls: Bool { !memory.registryCalls.isEmpty }
-
   /// Removes and returns the pending registry calls.
   public mutating func drainRegistryRequests() -> [RegistryRequest] {
-    defer { memory.registryCalls = [] }
-    return memory.registryCalls
+    defer { queues.registryCalls = [] }
+    return queues.registryCalls
   }
 
   /// Queues a request to fetch an image from a registry or to store one. `handleRegistryReply` receives the reply.
@@ -123,7 +120,7 @@ extension Engine {
   ) -> RegistryRequestID {
     memory.nextRegistryCall += 1
     let id = RegistryRequestID(number: memory.nextRegistryCall)
-    memory.registryCalls.append(
+    queues.registryCalls.append(
       RegistryRequest(
         id: id, reference: reference, image: image.map(pinningArchitecture), login: login,
         listsPlatforms: listsPlatforms))

@@ -9,13 +9,11 @@ public struct ContainerStartDependencies: Sendable {
 }
 
 extension Engine {
-  public var hasStartDependencies: Bool { !memory.startDependencies.isEmpty }
-
   /// Removes and returns the pending dependency checks. Each lists the log collector and network shares that a starting
   /// container needs. The caller must check that they are reachable and report the result to the engine.
   public mutating func drainStartDependencies() -> [ContainerStartDependencies] {
-    defer { memory.startDependencies = [] }
-    return memory.startDependencies
+    defer { queues.startDependencies = [] }
+    return queues.startDependencies
   }
 
   func startDependencies(of containerNumber: ContainerNumber) -> ContainerStartDependencies? {

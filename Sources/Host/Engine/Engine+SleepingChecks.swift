@@ -52,16 +52,16 @@ extension Engine {
   mutating func rescheduleHealthCheck(of containerNumber: ContainerNumber) {
     guard let next = memory.running.read(containerNumber, { $0.nextHealthCheckStep }) else {
       memory.sleepingChecks.cancel(containerNumber)
-      return memory.deadlines.cancel(.healthCheck(containerNumber))
+      return deadlines.cancel(.healthCheck(containerNumber))
     }
     guard canHealthCheckSleep(in: containerNumber) else {
       memory.sleepingChecks.cancel(containerNumber)
-      return memory.deadlines.set(.healthCheck(containerNumber), to: next)
+      return deadlines.set(.healthCheck(containerNumber), to: next)
     }
     let interval = disk.containers[existing: containerNumber].config.value.healthCheck?.effectiveInterval ?? .zero
     let longestSleep = min(interval, .hours(1)) * Self.longestSleepInIntervals
     memory.sleepingChecks.set(containerNumber, to: next)
-    memory.deadlines.set(.healthCheck(containerNumber), to: next + longestSleep)
+    deadlines.set(.healthCheck(containerNumber), to: next + longestSleep)
   }
 
   private func canHealthCheckSleep(in containerNumber: ContainerNumber) -> Bool {

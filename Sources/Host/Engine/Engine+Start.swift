@@ -85,7 +85,7 @@ extension Engine {
     }
     emitMountEvents(action: "mount", for: containerNumber, at: now, into: &out)
     let needs = startDependencies(of: containerNumber)
-    if let needs { memory.startDependencies.append(needs) }
+    if let needs { queues.startDependencies.append(needs) }
     let ready =
       needs == nil
       ? now + randomDelay(config.costs.start) + startDelayFromBlockedGossip(of: containerNumber) : .distantFuture
@@ -251,9 +251,9 @@ extension Engine {
     if let next = earliest(
       memory.running.read(containerNumber) { $0.nextDeadline }, memory.restarts[containerNumber]?.due)
     {
-      memory.deadlines.set(.container(containerNumber), to: next)
+      deadlines.set(.container(containerNumber), to: next)
     } else {
-      memory.deadlines.cancel(.container(containerNumber))
+      deadlines.cancel(.container(containerNumber))
     }
   }
 

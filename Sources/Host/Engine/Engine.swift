@@ -44,6 +44,11 @@ public struct Engine: Sendable {
   public internal(set) var containerRevision: UInt64 = 0
   var disk: EnginePersistentState
   var memory = EngineVolatileState()
+  public internal(set) var queues: EngineQueues = EngineQueues()
+  var deadlines: DeadlineHeap<EngineTimerOwner> = DeadlineHeap() { didSet { nextDeadline = deadlines.nextDeadline } }
+  /// When `advance` must next be called; nil if nothing is pending. It is read at every event, and a getter would copy
+  /// the engine.
+  public private(set) var nextDeadline: Instant?
   private var idRNG: SeededRNG
   private var costRNG: SeededRNG
   private var nameRNG: SeededRNG
@@ -72,12 +77,9 @@ public struct Engine: Sendable {
     }
   }
 
-  /// When `advance` must next be called; nil if nothing is pending.
-  public var nextDeadline: Instant? { memory.deadlines.nextDeadline }
-
   /// Handles all deadlines up to `now`, in chronological order.
   public mutating func advance(to now: Instant, into out: inout Outbox<EngineClientNotification>) {
-    while let due = memory.deadlines.popFirst(upTo: now) {
+    while let due = deadlines.popFirst(upTo: now) {
       replaySkippedHealthChecks(upTo: due.instant)
       switch due.key {
       case .container(let number): handleContainerDeadline(number, at: due.instant, into: &out)
@@ -152,19 +154,14 @@ struct EngineVolatileState: Sendable {
   var pulls: SortedMap<ImagePullID, ActiveImagePull> = [:]
   var nextPull = 0
   var pushes: SortedMap<ImagePushID, ActiveImagePush> = [:]
-  /// Registry requests that are waiting to be collected by `drainRegistryCalls`.
-  var registryCalls: [RegistryRequest] = []
   var nextRegistryCall = 0
   var hostPorts: SortedMap<HostPort, [HostPortOwner]> = [:]
   /// The host ports that the routing mesh has reserved.
   var meshPorts: SortedMap<HostPort, Bool> = [:]
-  var deadlines = DeadlineHeap<EngineTimerOwner>()
   /// The containers whose health check sleeps, each with the time of the first step that has not been replayed.
   var sleepingChecks: DeadlineHeap<ContainerNumber> = DeadlineHeap()
   /// The container and the time of the read-only health check that started last.
   var latestReadOnlyCheck: (container: ContainerNumber, instant: Instant)?
-  /// The changes that are waiting to be collected by `drainChanges`.
-  var changes: [EngineChange] = []
   var events = ChunkedList<EngineEvent>()
   var watches: SortedMap<ContainerNumber, AttachedClientCounts> = [:]
   var eventFollowers = 0
@@ -180,10 +177,6 @@ struct EngineVolatileState: Sendable {
   /// The running network programs.
   var programs: SortedMap<NetworkProgramID, RunningNetworkProgram> = [:]
   var nextProgram = 0
-  var networkCalls: [NetworkProgramRequest] = []
-  var endpointEvents: [EndpointRecordChange] = []
-  /// Machine lifecycle events that are waiting to be collected by `drainMachineEvents`.
-  var machineEvents: [MachineLifecycleEvent] = []
   /// The processes that are waiting for node administration commands, by command ID.
   var nodeCommands: SortedMap<Int, PendingNodeAdminCommand> = [:]
   /// For each container that represents a node, the node's file system as seen from inside the container.
@@ -204,7 +197,6 @@ struct EngineVolatileState: Sendable {
   var buildCache = BuildCache()
   /// The files in each currently mounted tmpfs, NFS or SMB volume, keyed by volume name.
   var mountedFiles: SortedMap<String, FileTree> = [:]
-  var startDependencies: [ContainerStartDependencies] = []
   /// A cache of each image's initial file system.
   var freshFiles: SortedMap<ImageID, FileTree> = [:]
   /// A cached upper bound on the number of bytes that containers have written to disk; nil if it must be recomputed.

@@ -35,7 +35,10 @@ public struct SimulatedServer: SimulatedNetworkProgram {
     web?.nextDeadline ?? redis?.nextDeadline ?? rows?.nextDeadline ?? worker?.nextDeadline
   }
 
-  public var answerRevision: Int { web?.answerRevision ?? rows?.changeCount ?? messageCount }
+  public var answerRevision: Int {
+    if let revision = web?.answerRevision { return revision }
+    return rows?.changeCount ?? messageCount
+  }
 
   /// Whether the server only stands in for a program whose protocol it does not speak.
   public var isStandIn: Bool { rows != nil || description == .opaque }

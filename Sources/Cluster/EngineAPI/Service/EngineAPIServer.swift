@@ -29,8 +29,8 @@ public struct EngineAPIServer: Sendable {
     return operations.reduce(nil) { earliest($0, $1.value.nextDeadline) }
   }
 
-  /// Returns whether requests are queued and the engine has now started.
-  public func canServeQueuedRequests(on node: SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
+  /// Returns whether requests are queued and the engine has now started. The node is `inout` to spare a copy.
+  public func canServeQueuedRequests(on node: inout SwarmNode) -> Bool { !queuedRequests.isEmpty && !node.isStarting }
 
   /// Routes a new request, and either responds or starts an operation. While the engine is starting, the request is
   /// queued instead.
@@ -89,7 +89,7 @@ public struct EngineAPIServer: Sendable {
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>
   ) {
-    if canServeQueuedRequests(on: node) { serveQueuedRequests(on: &node, at: now, into: &out) }
+    if canServeQueuedRequests(on: &node) { serveQueuedRequests(on: &node, at: now, into: &out) }
     if operations.isEmpty { return }
     for (id, operation) in operations {
       if let due = operation.nextDeadline, due <= now {
@@ -104,7 +104,7 @@ public struct EngineAPIServer: Sendable {
     on node: inout SwarmNode, at now: Instant,
     into out: inout Outbox<EngineResponsePart>
   ) {
-    if canServeQueuedRequests(on: node) { serveQueuedRequests(on: &node, at: now, into: &out) }
+    if canServeQueuedRequests(on: &node) { serveQueuedRequests(on: &node, at: now, into: &out) }
     for (id, completion) in node.drainSwarmRequestResults() {
       deliverEvent(toOperation: id, event: .completion(completion), on: &node, at: now, into: &out)
     }

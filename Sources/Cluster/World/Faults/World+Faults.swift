@@ -110,7 +110,7 @@ extension World {
   }
 
   private mutating func endFullDiskIfImagesWereDeleted(on host: HostID) {
-    guard self[host].engine.hasMadeRoomOnFullDisk else { return }
+    guard nodeSlots[engineOf: host].hasMadeRoomOnFullDisk else { return }
     nodeSlots[host].node.mutateEngineWithoutEvents { $0.hasMadeRoomOnFullDisk = false }
     healFaults { $0.fault == .fullDisk(host) }
   }

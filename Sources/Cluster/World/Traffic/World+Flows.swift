@@ -14,7 +14,7 @@ extension World {
   mutating func performProgramNetworkCalls(from host: HostID) {
     let outerExchange = traffic.exchange
     defer { traffic.exchange = outerExchange }
-    let isHealthCheck = self[host].engine.runsReadOnlyHealthCheck(at: now)
+    let isHealthCheck = nodeSlots[engineOf: host].runsReadOnlyHealthCheck(at: now)
     for call in nodeSlots[host].node.drainProgramNetworkRequests() {
       if isHealthCheck { traffic.exchange = healthCheckExchange(for: call, on: host) }
       switch call {

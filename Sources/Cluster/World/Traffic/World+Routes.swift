@@ -275,14 +275,14 @@ extension World {
   ) -> ConnectionRoutingResult {
     if !isPoweredOn(host) { return .silence }
     traffic.recordUse(of: .publishedPort(target.port))
-    if self[host].isUp, let ingress = self[host].engine.ingressNetwork,
+    if nodeSlots[host].node.isUp, let ingress = nodeSlots[engineOf: host].ingressNetwork,
       let mesh = networkView(of: ingress, seenFrom: host).routingMeshBackends(
         forPublishedPort: target.port, over: transport)
     {
       guard let endpoint = pickLoadBalancerBackend(from: mesh.rotation, on: ingress, at: host) else {
         return .refused(pathSoFar)
       }
-      let source = self[host].loadBalancerAddress(on: ingress) ?? source
+      let source = nodeSlots[host].node.loadBalancerAddress(on: ingress) ?? source
       return routeToOverlayEndpoint(
         endpoint, port: mesh.port, over: transport, from: source, on: host, pathSoFar: pathSoFar.balanced)
     }

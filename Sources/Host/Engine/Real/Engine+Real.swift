@@ -165,7 +165,7 @@ extension Engine {
       else {
         return
       }
-      memory.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
+      queues.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
     }
   }
 
