@@ -32,12 +32,9 @@ extension ExperimentReport {
         causes[index].trial = .splitsData
       } else if rank >= Self.trialLimit {
         causes[index].trial = .notTried(reason: "only the \(Self.trialLimit) worst findings are.")
-      } else if let setup = try? RemedyTrial.Setup(
-        of: finding, in: section.plan, scenario: section.scenario, runs: section.runs(showing: finding))
-      {
-        batch.append((index, setup))
       } else {
-        causes[index].trial = .notTried(reason: "the stack file's `version` is too old for this setting.")
+        let runs = section.runs(showing: finding)
+        batch.append((index, RemedyTrial.Setup(of: finding, in: section.plan, scenario: section.scenario, runs: runs)))
       }
     }
     for group in groupsSharingDeployment(among: batch) { tryTogether(group, with: simulate) }
@@ -46,10 +43,18 @@ extension ExperimentReport {
   }
 
   private mutating func runTrials(_ batch: [Candidate], with simulate: PlanSimulator) {
-    let batch = batch.filter { causes[$0.causeIndex].trial == nil }
-    var results = simulate(batch.flatMap(\.setup.seededPlans))[...]
-    for (index, setup) in batch {
-      let trial = RemedyTrial(setup, results: results.prefix(setup.runs.count).flatMap { $0 })
+    var trials: [(causeIndex: Int, setup: RemedyTrial.Setup, plan: ExperimentPlan)] = []
+    for (index, setup) in batch where causes[index].trial == nil {
+      if let plan = try? setup.original.applyingRemedies(of: [setup.finding], scenarios: [setup.scenario]) {
+        trials.append((index, setup, plan))
+      } else {
+        causes[index].trial = .notTried(reason: "the stack file's `version` is too old for this setting.")
+      }
+    }
+    let seeded: [SeededPlan] = trials.flatMap { _, setup, plan in setup.runs.map { SeededPlan(plan, seed: $0.seed) } }
+    var results = simulate(seeded)[...]
+    for (index, setup, plan) in trials {
+      let trial = RemedyTrial(setup, changed: plan, results: results.prefix(setup.runs.count).flatMap { $0 })
       results = results.dropFirst(setup.runs.count)
       causes[index].trial = trial
       if trial.hasFailed { causes[index].finding.remedy = Remedy().advising(trial.text) }
@@ -88,7 +93,7 @@ extension ExperimentReport {
     for (index, setup) in group {
       let own = results.filter { name, run in name == setup.scenario.name && setup.runs.contains { $0.seed == run.seed }
       }
-      let trial = RemedyTrial(setup, results: own.map(\.1))
+      let trial = RemedyTrial(setup, changed: plan, results: own.map(\.1))
       if trial.hasHelped { causes[index].trial = trial }
     }
   }

@@ -26,30 +26,22 @@ package enum RemedyTrial {
   struct Setup {
     let finding: ExperimentFinding
     let original: ExperimentPlan
-    /// The plan with the remedy applied, whose only scenario is the one to repeat.
-    let changed: ExperimentPlan
+    /// The scenario to repeat.
+    let scenario: FaultScenario
     /// The original runs that are repeated.
     let runs: [ScenarioResult]
 
-    /// Applies a finding's suggested stack change. `runs` are the runs of `scenario` in which the finding occurred,
-    /// worst first. Throws if Docker refuses the changed stack.
-    init(of finding: ExperimentFinding, in plan: ExperimentPlan, scenario: FaultScenario, runs: [ScenarioResult])
-      throws(ExperimentError)
-    {
-      let retried = finding.remedy.change.movesTasks ? scenario.targetingNode(ofService: finding.service) : scenario
+    /// `runs` are the runs of `scenario` in which the finding occurred, worst first.
+    init(of finding: ExperimentFinding, in plan: ExperimentPlan, scenario: FaultScenario, runs: [ScenarioResult]) {
+      self.scenario = finding.remedy.change.movesTasks ? scenario.targetingNode(ofService: finding.service) : scenario
       self.finding = finding
       original = plan
-      changed = try plan.applyingRemedies(of: [finding], scenarios: [retried])
       self.runs = Array(runs.prefix(RemedyTrial.seedLimit))
     }
-
-    var scenario: FaultScenario { changed.scenarios[0] }
-
-    var seededPlans: [SeededPlan] { runs.map { SeededPlan(changed, seed: $0.seed) } }
   }
 
-  /// Decides whether a remedy helped, given the results of the setup's `seededPlans`.
-  init(_ setup: Setup, results trials: [ScenarioResult]) {
+  /// Decides whether a remedy helped, given a plan in which it is applied, and that plan's results.
+  init(_ setup: Setup, changed: ExperimentPlan, results trials: [ScenarioResult]) {
     let finding = setup.finding
     let runs = setup.runs
     if let reason = trials.lazy.compactMap(\.inconclusiveReason).first {
@@ -58,10 +50,10 @@ package enum RemedyTrial {
       return
     }
     let before = runs.map { setup.original.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
-    let after = trials.map { setup.changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
+    let after = trials.map { changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
     let remaining = trials.flatMap(\.findings).first(where: finding.hasSameCause)
     // Other services move by chance when one changes, so only this one's losses can be compared.
-    let losses = trials.flatMap { $0.intolerableLosses(in: setup.changed, isDryRun: false) }
+    let losses = trials.flatMap { $0.intolerableLosses(in: changed, isDryRun: false) }
     let price = HarmRecord(losses).worse(than: HarmRecord(runs.flatMap(\.harm.losses))).first {
       $0.service == finding.service
     }

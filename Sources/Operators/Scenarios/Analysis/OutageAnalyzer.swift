@@ -38,16 +38,18 @@ struct OutageAnalyzer {
   }
 
   private func findings(for service: Measurement, servicesWithClosedHostPort: [String]) -> [ExperimentFinding] {
-    let rules =
+    let ofReplicas: [ExperimentFinding?] =
       plan.application[service.name].members.isEmpty
-      ? [detectSingleReplica, detectColocatedReplicas, detectUnreplacedTasks, detectConcurrentWriters]
-      : [detectLostStoreQuorum, detectSingleEntryMemberOutage]
-    let common = [
-      detectSlowHealthCheck, detectLostData, detectTrafficBeforeListening, detectStaleRoute,
-      { detectMovedHostPort($0, servicesWithClosedHostPort: servicesWithClosedHostPort) },
-      detectUpdateProblem,
+      ? [
+        detectSingleReplica(service), detectColocatedReplicas(service), detectUnreplacedTasks(service),
+        detectConcurrentWriters(service),
+      ] : [detectLostStoreQuorum(service), detectSingleEntryMemberOutage(service)]
+    let common: [ExperimentFinding?] = [
+      detectSlowHealthCheck(service), detectLostData(service), detectTrafficBeforeListening(service),
+      detectStaleRoute(service), detectMovedHostPort(service, servicesWithClosedHostPort: servicesWithClosedHostPort),
+      detectUpdateProblem(service),
     ]
-    let found = (rules + common).compactMap { $0(service) }
+    let found = (ofReplicas + common).compactMap { $0 }
     // A second replica would be pinned too, and a single writer cannot have one.
     let isSingleWriter = plan.application[service.name].isSingleWriter
     let hasOtherCause = found.contains { $0.kind == .pinned || $0.kind == .emptyVolume && isSingleWriter }
