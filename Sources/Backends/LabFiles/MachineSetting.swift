@@ -8,7 +8,7 @@ package struct NodeSelection: Sendable, Equatable {
   /// The selectors of `chaos` that can be decided before the swarm exists.
   private static let roles: [String: String] = ["all": "*", "managers": "manager*", "workers": "worker*"]
 
-  private let patterns: [String]
+  private var patterns: [String]
 
   /// Returns whether a text selects nodes in another way than by one name.
   package static func isSelector(_ text: String) -> Bool {
@@ -24,6 +24,15 @@ package struct NodeSelection: Sendable, Equatable {
   }
 
   package func contains(_ name: String) -> Bool { patterns.contains { Self.matches($0, name) } }
+
+  /// Puts names in place of `managers` and `workers`, for nodes that are not named after their roles. A role without
+  /// nodes stays, so that an error can name it.
+  package func replacingRoles(managers: [String], workers: [String]) -> NodeSelection {
+    let names: [String: [String]] = ["managers": managers, "workers": workers].filter { !$0.value.isEmpty }
+    var selection = self
+    selection.patterns = patterns.flatMap { names[$0] ?? [$0] }
+    return selection
+  }
 
   /// Throws if one of the patterns matches no node. The message begins with `origin`.
   package func validate(against names: [String], origin: String) throws(LabError) {
@@ -44,7 +53,7 @@ package struct MachineSetting: Sendable, Equatable {
   }
 
   /// The nodes that the setting is for; nil for all machines.
-  package let nodes: NodeSelection?
+  package var nodes: NodeSelection?
   /// The `dockerd` flag that gives a simulated machine this setting.
   package let daemonFlag: String
   /// A sentence for the user if another version stands in for the one that was asked for.

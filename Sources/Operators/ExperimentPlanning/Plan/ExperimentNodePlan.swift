@@ -87,23 +87,23 @@ package struct ExperimentNodePlan: Sendable {
 
   /// Gives the nodes the user's settings and labels, which may name a node by its name before any renaming.
   private mutating func applySettings(of spec: ExperimentSpec, firstNames: [String]) throws(ExperimentError) {
-    do { try spec.machines.validateNodes(Set(firstNames + nodes.map(\.name)).sorted()) } catch {
+    let (managers, workers) = (nodes.filter(\.isManager).map(\.name), nodes.filter { !$0.isManager }.map(\.name))
+    var settings = spec.machines
+    for index in settings.indices {
+      settings[index].nodes = settings[index].nodes?.replacingRoles(managers: managers, workers: workers)
+    }
+    do { try settings.validateNodes(Set(firstNames + nodes.map(\.name)).sorted()) } catch {
       throw .badInput("\(error)")
     }
-    for (index, node) in nodes.enumerated() where !spec.machines.isEmpty {
-      let own = spec.machines.filter { $0.nodes?.contains(node.name) == true }.map(\.daemonFlag)
+    for (index, node) in nodes.enumerated() where !settings.isEmpty {
+      let own = settings.filter { $0.nodes?.contains(node.name) == true }.map(\.daemonFlag)
       nodes[index].flags =
-        (node.flags + spec.machines.flags(ofNode: firstNames[index]) + own).withoutOverriddenMachineFlags
+        (node.flags + settings.flags(ofNode: firstNames[index]) + own).withoutOverriddenMachineFlags
     }
     assumptions += Set(spec.machines.compactMap(\.notice)).sorted().map { String($0.dropLast()) }
     for label in spec.labels {
-      let meant = nodes.indices.filter { index in
-        label.nodes.split(separator: ",").contains { pattern in
-          [nodes[index].name, firstNames[index]].contains {
-            PathPattern(String(pattern)).matches($0)
-          }
-        }
-      }
+      let selection = NodeSelection(label.nodes).replacingRoles(managers: managers, workers: workers)
+      let meant = nodes.indices.filter { selection.contains(nodes[$0].name) || selection.contains(firstNames[$0]) }
       if meant.isEmpty {
         throw .badInput(
           "\(label.origin): no node is called '\(label.nodes)'. There are \(nodes.map(\.name).joined(separator: ", "))."
