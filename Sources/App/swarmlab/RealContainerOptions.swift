@@ -46,11 +46,6 @@ struct RealContainerOptions: ParsableArguments {
     if let tagged = realImage.first(where: { $0.split(separator: "/").last?.contains(":") ?? true }) {
       throw ValidationError("--real-image '\(tagged)': name a repository, without a tag.")
     }
-    if !areWanted, let engine {
-      throw ValidationError(
-        "Here --context is for real containers: add --containers real. To start from that swarm, run "
-          + "`swarmlab capture --context \(engine) swarm.json`, and give --from swarm.json.")
-    }
     if !areWanted, !share.isEmpty {
       throw ValidationError("--share is for real containers: add --containers real.")
     }
@@ -68,7 +63,7 @@ struct RealContainerOptions: ParsableArguments {
     let host = endpoint.host
     if folder.folders.isLabHost(host) {
       throw LabError.refused(
-        "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --engine.")
+        "\(host) is a node of a lab, not a real engine: unset DOCKER_HOST, or name one with --context.")
     }
     var settings = RealContainerSettings(
       host: host, choice: containers == .real ? .all : RealContainerSelector(patterns: realImage), shared: share,

@@ -70,6 +70,9 @@ package final class ExperimentInputReader {
     return path
   }
 
+  /// Lets a path have content that exists only in memory.
+  package func provide(_ content: [UInt8], at path: String) { recorded.files[absolutePath(path)] = content }
+
   package func absolutePath(_ path: String) -> String {
     cleanPath(path.hasPrefix("/") ? path : recorded.workingDirectory + "/" + path)
   }

@@ -25,7 +25,7 @@ package struct ExperimentRunOptions: ParsableArguments {
   @OptionGroup(title: "Report options") var reports: ReportOptions
   @OptionGroup(title: "Comparison options") package var gate: GateOptions
   @Flag(help: "Print what was inferred about the application as an experiment file, and run no scenario.")
-  var describe: Bool = false
+  package var describe: Bool = false
   @ArgumentParser.Option(
     help: ArgumentHelp(
       "Write the remedies that helped as an override file for `docker stack deploy`.", valueName: "file"))

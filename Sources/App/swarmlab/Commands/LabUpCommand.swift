@@ -98,6 +98,11 @@ struct LabUpCommand: ParsableCommand {
     if let speed, !VirtualClockLimits.speeds.contains(speed) {
       throw ValidationError("--speed \(speed): write a number from 0.001 to 1000000, virtual seconds per second.")
     }
+    if !real.areWanted, let context = real.engine {
+      throw ValidationError(
+        "Here --context is for real containers: add --containers real. To copy that swarm, run "
+          + "`swarmlab capture --context \(context) swarm.json`, and then `swarmlab up --from swarm.json`.")
+    }
     if let speed, speed != 1, real.areWanted {
       throw ValidationError("--speed \(speed): real containers run in real time; leave out one of the two.")
     }

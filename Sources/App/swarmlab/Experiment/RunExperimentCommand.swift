@@ -1,6 +1,8 @@
 import Applications
 import ArgumentParser
+import Capture
 import ClusterControl
+import EngineTransport
 import EngineTypes
 import Experiment
 import ExperimentBackends
@@ -21,6 +23,7 @@ struct RunExperimentCommand: ParsableCommand {
     usage: """
       swarmlab experiment -c stack.yml [<options>]
       swarmlab experiment --from swarm.json [-c stack.yml] [<options>]
+      swarmlab experiment --context <name> [-c stack.yml] [<options>]
       swarmlab experiment <file> [<options>]
       """,
     discussion: """
@@ -29,6 +32,8 @@ struct RunExperimentCommand: ParsableCommand {
       each zone; a lost node that comes back; a drain; a reboot of each node in turn; a partition; a killed task of \
       each service; and a rolling update. Remedies are tried on a copy of the stack. Three harder scenarios are \
       reported too, and count with --strict.
+
+      With --context alone, it reads that swarm as `capture` does, and tests a simulated copy.
 
       With --containers real, your own images run on your Docker engine, in real time. The report then shows where \
       they differ from what was inferred, and --describe prints the corrected description.
@@ -61,7 +66,18 @@ struct RunExperimentCommand: ParsableCommand {
   @OptionGroup(title: "Real engine options") var backend: RealSwarmBackendOptions
   @OptionGroup(title: "Real engine options") var real: RealContainerOptions
 
+  /// The context of the live swarm from whose copy the experiment starts.
+  private var sourceContext: String? { real.areWanted ? nil : real.engine }
+
   func validate() throws {
+    if sourceContext != nil, command.options.from != nil || backend.backend != nil {
+      throw ValidationError("Give one of --context, --from and --backend.")
+    }
+    if let sourceContext, command.describe {
+      throw ValidationError(
+        "A description needs the swarm in a file. Run `swarmlab capture --context \(sourceContext) swarm.json`, "
+          + "and give --from swarm.json.")
+    }
     if real.areWanted { try validateRealContainers() }
     if replay != nil, open == nil { throw ValidationError("--replay needs --open SCENARIO.") }
     if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
@@ -86,10 +102,16 @@ struct RunExperimentCommand: ParsableCommand {
     try command.validateForRealContainers()
   }
 
-  func run() throws {
+  mutating func run() throws {
     let host = CurrentProcessCLIHost(variables: [:])
     let input = ExperimentInputReader.ofThisMachine(host)
     do {
+      if let sourceContext {
+        let name = "context \(sourceContext)"
+        let swarm = try SwarmReader(ReadOnlyEngine(context: sourceContext)).read(includingConfigs: false)
+        input.provide(swarm.bytes, at: name)
+        command.options.from = name
+      }
       if let open {
         return try ExperimentRunLabCreator(plans: command.makePlans(reading: input), lab: lab)
           .openScenarioAsLab(
@@ -163,7 +185,10 @@ struct RunExperimentCommand: ParsableCommand {
 
   private func commandLineToOpenRunAsLab(scenario: String, seed: UInt64) -> String {
     if backend.backend != nil { return "" }
-    let arguments = command.planningArguments + ["--open", scenario, "--seed", String(seed)]
+    var typed = command
+    if sourceContext != nil { typed.options.from = nil }
+    let source: [String] = sourceContext.map { ["--context", $0] } ?? []
+    let arguments = source + typed.planningArguments + ["--open", scenario, "--seed", String(seed)]
     return ([CommandLineIO.program, "experiment"] + arguments.map(\.shellWord)).joined(separator: " ")
   }
 }
