@@ -15,6 +15,9 @@ struct ControlCommandRunner {
   let subcommand: any ClusterControlSubcommand
   let host: CurrentProcessCLIHost = CurrentProcessCLIHost(variables: [:])
 
+  /// The exit status of `load`, as of curl, for a name that does not resolve.
+  private static let unknownHostStatus: Int = 6
+
   func run() throws {
     let reply = try perform()
     var text = try subcommand.outputText(of: reply)
@@ -30,7 +33,9 @@ struct ControlCommandRunner {
     }
     let client = try subcommand.lab.makeControlClient()
     if let load = subcommand as? LoadTestCommand {
-      return try client.perform(aimAtNode(load, client).command, for: host)
+      let reply = try client.perform(aimAtNode(load, client).command, for: host)
+      if reply.exitStatus == Self.unknownHostStatus { try pointAtPublishedPorts(client) }
+      return reply
     }
     switch subcommand.command {
     case .wait:
@@ -74,6 +79,14 @@ struct ControlCommandRunner {
     return load
   }
 
+  /// The name of a service does not resolve outside the swarm, so this says where each service can be reached.
+  private func pointAtPublishedPorts(_ client: LabControlSocketClient) throws {
+    for link in try (client.get("/links")["links"].array ?? []).prefix(10) {
+      guard let service = link["leadsTo"].string, let node = link["node"].string else { continue }
+      CommandLineIO.writeError("For \(service), type `\(typed("load")) \(node):\(link["port"].text)`.".printable)
+    }
+  }
+
   /// Injects or heals, and says which faults have begun and ended.
   private func injectAndDescribe(_ words: [String], _ client: LabControlSocketClient) throws -> ControlReply {
     func activeFaults() throws -> [(id: String, text: String, timeLeft: String)] {
@@ -87,7 +100,8 @@ struct ControlCommandRunner {
     let begun = after.filter { !before.map(\.id).contains($0.id) }.map { fault in
       "\(fault.text). \(fault.timeLeft.isEmpty ? "Heal it" : "It heals by itself, or") with `\(typed("chaos")) heal \(fault.id)`."
     }
-    let once = "\(words.joined(separator: " ")) is done. `\(typed("clock rewind"))` undoes it."
+    let canRewind = try subcommand.lab.existingLabFolder().readConfiguration().real == nil
+    let once = "\(words.joined(separator: " ")) is done." + (canRewind ? " `\(typed("clock rewind"))` undoes it." : "")
     for line in (ended + begun).isEmpty ? [once] : ended + begun {
       CommandLineIO.writeError("In \(subcommand.lab.name): \(line)".printable)
     }

@@ -84,9 +84,13 @@ struct SwarmlabCommand: ParsableCommand {
         throw try PlanCommand.run(arguments: Array(arguments.dropFirst()))
       }
       if let docker = BuiltInDockerCommand.splitCommandLine(CommandLine.arguments) {
-        throw BuiltInDockerCLIRunner.run(
+        let status = BuiltInDockerCLIRunner.run(
           docker.arguments,
           dockerHost: try BuiltInDockerCommand.resolveDockerHost(ofLab: docker.lab, arguments: docker.arguments))
+        if !status.isSuccess, let pointer = FlagGuesses.pointer(forDocker: docker.arguments, lab: docker.lab) {
+          CommandLineIO.writeError("swarmlab: \(pointer)".printable)
+        }
+        throw status
       }
       try runOwnCommand(arguments)
       try CommandLineIO.throwIfOutputFailed()
@@ -118,10 +122,17 @@ struct SwarmlabCommand: ParsableCommand {
     do { command = try parseCommandLine(arguments) } catch {
       let reason = message(for: error)
       // A flag that is known, but refused, has its own remedy.
-      guard error is LabError || reason.contains(/Unknown option|[Uu]nexpected argument/),
-        let pointer = FlagGuesses.pointer(for: arguments)
-      else { throw error }
-      throw LabError.malformed("\(reason.split(separator: ". ")[0]). \(pointer)")
+      guard error is LabError || reason.contains(/Unknown option|[Uu]nexpected argument|Missing expected argument/)
+      else {
+        throw error
+      }
+      if let pointer = FlagGuesses.pointer(for: arguments) {
+        throw LabError.malformed("\(reason.split(separator: ". ")[0]). \(pointer)")
+      }
+      guard let examples = HelpText.examples(for: arguments) else { throw error }
+      CommandLineIO.writeError(error is LabError ? "swarmlab: \(error)" : fullMessage(for: error))
+      CommandLineIO.writeError(examples)
+      throw (error as? LabError).map { ExitCode($0.exitCode) } ?? exitCode(for: error)
     }
     guard let verb = command as? any ClusterControlSubcommand else { return try command.run() }
     try ControlCommandRunner(subcommand: verb).run()

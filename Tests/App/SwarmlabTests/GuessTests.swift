@@ -13,13 +13,31 @@ import Testing
       ("service ls", "docker service ls"), ("kill worker1", "chaos kill worker1"), ("rewind 5s", "clock rewind 5s"),
       ("create cluster --name b", "up --name b"), ("logs worker1", "exec worker1 journalctl -u docker"),
       ("up --nodes 3 -d", "up --managers 1 --workers 2"), ("ls -o json", "ls --json"), ("lab list", "lab ls"),
-      ("delete", "down"), ("delete -p b", "down --name LAB"), ("delete node worker1", "down --name LAB"),
+      ("delete", "down"), ("delete -p b", "down --name LAB"), ("delete node worker1", "docker node rm --force worker1"),
       ("-p b status", "status --name b"), ("lab start 101", "up --lab 101"),
-      ("experiment -f a.yml", "experiment -c a.yml"), ("experiment --context b", "capture --context b swarm.json"),
+      ("experiment -f a.yml", "experiment -c a.yml"), ("up --context b", "capture --context b swarm.json"),
+      ("create cluster --nodes 3", "up --managers 1 --workers 2"), ("start --ha --driver=docker", "up --managers 3"),
+      ("node delete worker2", "docker node rm --force worker2"), ("service web --url", "ports"),
+      ("load docker-image api", "up --name real --containers real"), ("context ls", "docker context ls"),
+      ("check a.yml", "experiment -c a.yml"), ("check a.lab.md", "lab check a.lab.md"),
+      ("logs -f web", "docker service logs -f web"), ("explain service web", "explain web"), ("ports web", "ports"),
+      ("lab show 101", "up --lab 101"), ("get networks", "docker network ls"),
+      ("save -o a.swarmlab", "save a.swarmlab"),
+      ("scale web --replicas=5", "docker service scale web=5"),
+      ("deploy a.yml shop", "docker stack deploy -c a.yml shop"),
+      ("snapshot one", "save one.swarmlab"), ("restore one", "up --name restored --from one.swarmlab"),
     ])
   func pointer(typed: String, meant: String) throws {
     let result = try command.run(typed.components(separatedBy: " "))
     #expect(result.code == 64 && result.error.contains("swarmlab \(meant)`"), "\(result.error)")
+  }
+
+  @Test(
+    "where the exact command is not known, the error shows one like it",
+    arguments: [("clock ff 10m", "swarmlab clock advance"), ("save", "Example"), ("plan deploy", "`stack deploy`")])
+  func example(typed: String, shown: String) throws {
+    let result = try command.run(typed.components(separatedBy: " "))
+    #expect(result.code == 64 && result.error.contains(shown), "\(result.error)")
   }
 
   @Test("every command names nodes alike, and docker outlives the first manager") func nodes() throws {
@@ -41,13 +59,35 @@ import Testing
       ])
   }
 
+  @Test("docker with a node in a flag is told about exec") func dockerOnNode() throws {
+    let result = try command.script("swarmlab up --workers 1 >&2; swarmlab docker --node worker1 ps || echo $?")
+    #expect(result.lines == ["125"] && result.error.contains("swarmlab exec worker1 docker ps`"))
+  }
+
+  @Test("an experiment reads a context, whose nodes have roles and not just names") func context() throws {
+    let result = try command.script(
+      """
+      swarmlab up --workers 2 >&2; swarmlab docker node promote worker1 >&2
+      swarmlab docker service create -d --name web nginx >&2; swarmlab clock advance 30s >&2
+      echo 'services: {api: {image: nginx, deploy: {placement: {constraints: [node.labels.a==b]}}}}' >stack.yml
+      swarmlab experiment --context "$(swarmlab context manager1)" -c stack.yml --label workers:a=b \\
+        --fault 'kill worker2' --seeds 1 --json
+      swarmlab docker service ls --format 'live: {{.Name}} {{.Replicas}}'
+      """)
+    #expect(result.out.contains(#""pinned""#), "\(result.out)\(result.error)")
+    #expect(result.out.contains("experiment --context swarmlab-lab-manager1 -c stack.yml"))
+    #expect(result.lines.filter { $0.hasPrefix("live:") } == ["live: web 1/1"])
+  }
+
   @Test("load takes the address that curl takes") func load() throws {
     let port = try freePort()
     let result = try command.script(
       """
       swarmlab up --workers 0 >&2; swarmlab docker service create -d -p \(port):80 nginx >&2; swarmlab clock advance 20s >&2
       swarmlab load localhost:\(port) --for 1s
+      swarmlab load some-service || true
       """)
+    #expect(result.error.contains("swarmlab load manager1:\(port)`"))
     #expect(result.out.contains("10 requests, 0 lost"), "\(result.out)\(result.error)")
   }
 

@@ -11,12 +11,14 @@ enum FlagGuesses {
     "-w": "--workers",
     "--duration": "--for", "--rps": "--rate", "--lesson": "--lab", "--url": "--no-open", "-f": "-c", "--file": "-c",
     "--docker-version": "--engine-version", "list": "ls", "unpause": "resume", "skip": "advance", "forward": "advance",
-    "start": "up",
+    "start": "up", "--config": "-f", "--control-planes": "--managers", "--kubernetes-version": "--engine-version",
+    "--stack-file": "-c", "--report": "--html", "--runs": "--seeds", "back": "rewind",
   ]
   /// What does to one node what these verbs do to a lab.
   private static let verbsForNode: [String: [String]] = [
     "up": ["chaos", "restart"], "stop": ["chaos", "stop"], "down": ["chaos", "stop"], "status": ["explain"],
   ]
+  private static let nouns: Set<String> = ["cluster", "node", "service", "task"]
   /// These ask for what swarmlab does anyway.
   private static let needless: Set<String> = [
     "-d", "--detach", "--wait", "-f", "--force", "-y", "--yes", "-v", "--volumes", "-a", "--all", "-it", "-i", "-t",
@@ -25,25 +27,46 @@ enum FlagGuesses {
   /// Returns what to type in place of a command line that the parser has refused; nil if nothing is known.
   static func pointer(for arguments: [String]) -> String? {
     guard let verb = arguments.first else { return nil }
-    let labs = (try? LabFolderLocator.current())?.labs.map(\.name) ?? []
+    let labs = VerbGuesses.labNames
     if ["down", "stop"].contains(verb), arguments.contains(where: ["--all", "-a", "all"].contains) {
       let commands = labs.map { VerbGuesses.quoted([verb, "--name", $0]) }.joined(separator: ", ")
       return labs.isEmpty
         ? "There is no lab." : "Each lab is \(verb == "down" ? "deleted" : "stopped") by its name: \(commands)."
     }
-    if arguments.count == 2, let meant = verbsForNode[verb],
-      ShellCompletion.nodeNames(ofLab: nil).contains(arguments[1])
+    let named = arguments.dropFirst().filter { !["node", "--node"].contains($0) }
+    if named.count == 1, let meant = verbsForNode[verb],
+      named == ["leader"] || ShellCompletion.nodeNames(ofLab: nil).contains(named[0])
     {
-      return "Type \(VerbGuesses.quoted(meant + [arguments[1]]))."
+      return "Type \(VerbGuesses.quoted(meant + named))."
     }
+    if let meant = corrected(arguments) { return "Did you mean \(VerbGuesses.quoted(meant))?" }
+    guard arguments.count > 1, ["ls", "ports", "dashboard"].contains(verb), !arguments[1].hasPrefix("-") else {
+      return nil
+    }
+    let listing = verb == "ls" ? EquivalentCommand.words(for: "get", [arguments[1]]) : nil
+    return "Type \(VerbGuesses.quoted(listing ?? [verb]))."
+  }
+
+  /// Returns what to type in place of a failed `swarmlab docker` whose first flag names a node.
+  static func pointer(forDocker arguments: [String], lab: String?) -> String? {
+    let words = (arguments.first?.split(separator: "=").map(String.init) ?? []) + arguments.dropFirst()
+    guard words.count > 1, ["--node", "-n", "--on", "-H", "--host"].contains(words[0]),
+      words[1] == "leader" || ShellCompletion.nodeNames(ofLab: lab).contains(words[1])
+    else { return nil }
+    let exec: [String] = ["exec"] + (lab.map { ["--name", $0] } ?? [])
+    return "to run docker on that node, type \(VerbGuesses.quoted(exec + [words[1], "docker"] + words.dropFirst(2)))."
+  }
+
+  /// Returns a command line that the parser accepts, and that differs from this one in at most two places.
+  static func corrected(_ arguments: [String]) -> [String]? {
+    let labs = VerbGuesses.labNames
     // No real command line is longer, and the search grows with the square.
     if arguments.count > 24 { return nil }
     let words = arguments.flatMap { $0.hasPrefix("-") ? $0.split(separator: "=", maxSplits: 1).map(String.init) : [$0] }
     let once = corrections(of: words, labs: labs)
-    let accepted = (once + once.flatMap { corrections(of: $0, labs: labs) }).first {
+    return ([arguments] + once + once.flatMap { corrections(of: $0, labs: labs) }).first {
       (try? SwarmlabCommand.parseCommandLine($0)) != nil
     }
-    return accepted.map { "Did you mean \(VerbGuesses.quoted($0))?" }
   }
 
   /// Returns the command lines that differ from this one in one place.
@@ -57,6 +80,12 @@ enum FlagGuesses {
       if ["--nodes", "-n"].contains(word), let count = Int(next), count > 0 {
         return [replacing(2, with: "--managers", "1", "--workers", String(count - 1))]
       }
+      let namesFile = ["-o", "--output"].contains(word) && ["save", "report", "capture"].contains(words[0])
+      if namesFile || ["--node", "--service"].contains(word) { return [replacing(1)] }
+      if word == "--ha" { return [replacing(1, with: "--managers", "3")] }
+      if word == "--driver", !next.isEmpty { return [replacing(2)] }
+      // A noun that says what the next word is, as in `explain service web`.
+      if index == 1, nouns.contains(word), !next.isEmpty, words[0] != "down" { return [replacing(1)] }
       if index == 1, labs.contains(word) || words[0] == "up" && !word.hasPrefix("-") {
         let flag = word.hasSuffix(".yml") ? "-f" : Int(word) != nil || word.hasSuffix(".md") ? "--lab" : "--name"
         return [replacing(0, with: flag)]

@@ -1,3 +1,6 @@
+import ArgumentParser
+import ClusterControl
+
 /// What swarmlab adds to the help that the argument parser writes.
 enum HelpText {
   /// For `swarmlab`, `swarmlab -h` and `swarmlab help`. It fits a terminal of 80×24 with a prompt.
@@ -25,6 +28,18 @@ enum HelpText {
 
     `swarmlab --help` lists every command. `swarmlab help up` describes one.
     """
+
+  /// Returns the examples of the innermost command that a command line names and that has any.
+  static func examples(for arguments: [String]) -> String? {
+    var command: any ParsableCommand.Type = SwarmlabCommand.self
+    var examples: Substring?
+    for word in arguments {
+      guard let inner = command.verbs.first(where: { $0._commandName == word }) else { break }
+      command = inner
+      examples = inner.configuration.discussion.split(separator: "\n\n").first { $0.hasPrefix("Example") } ?? examples
+    }
+    return examples.map(String.init)
+  }
 
   /// Moves the examples to the end, where a long help leaves them on the screen.
   static func endingWithExamples(_ help: String) -> String {

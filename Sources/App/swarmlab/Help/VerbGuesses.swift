@@ -3,7 +3,6 @@ import ClusterControl
 import LabStore
 import OSSupport
 import SimBase
-import World
 
 /// The verbs that users know from docker, kind, k3d and minikube.
 enum VerbGuesses {
@@ -11,24 +10,27 @@ enum VerbGuesses {
     "start": "up", "list": "ls", "version": "--version", "docker-env": "env", "ui": "dashboard",
     "--generate-completion-script": "completion",
   ]
-  private static let dockerVerbs: Set<String> = [
-    "node", "service", "stack", "swarm", "network", "volume", "secret", "config", "container", "image", "compose", "ps",
-    "info", "inspect", "events", "build", "pull", "push", "stats", "system",
-  ]
 
   /// Replaces a verb that means the same as one of swarmlab's. For another known verb, it throws what to type.
   static func translate(_ arguments: [String]) throws(LabError) -> [String] {
     guard let verb = arguments.first else { return arguments }
     let rest = Array(arguments.dropFirst())
     if let meant = misplacedWords(in: arguments) { throw .malformed("did you mean \(quoted(meant))?".printable) }
+    if verb == "load", rest.count > 1, ["docker-image", "image-archive"].contains(rest[0]), !rest[1].hasPrefix("-") {
+      throw .malformed("`load` sends requests. \(loadingImage)")
+    }
     if verb == "chaos", rest.first == "list" { return ["chaos", "ls"] + rest.dropFirst() }
     if verb == "help", rest.count == 1 { return try [verb] + translate(rest).prefix(1) }
     if SwarmlabCommand.verbs.contains(where: { $0._commandName == verb }) { return arguments }
+    // Without a node, `env` means the laptop, which is in no swarm.
+    if arguments == ["docker-env"] { return ["env", "leader"] }
     if let alias = aliases[verb] { return [alias] + rest }
     if verb == "ssh" { return login(rest) }
     guard let pointer = pointer(for: verb, rest) else { return arguments }
     throw .malformed("there is no command '\(verb)'. \(pointer)".printable)
   }
+
+  static var labNames: [String] { (try? LabFolderLocator.current())?.labs.map(\.name) ?? [] }
 
   static func quoted(_ words: [String]) -> String {
     "`" + ([CommandLineIO.program] + words.map(\.shellWord)).joined(separator: " ") + "`"
@@ -44,7 +46,13 @@ enum VerbGuesses {
       return ["exec", third, words[3], node] + words.dropFirst(4)
     case ("lab", let number) where Int(number) != nil: return ["up", "--lab", number]
     case ("lab", "start"), ("lab", "open"), ("lab", "up"): return ["up", "--lab", third.isEmpty ? "100" : third]
+    case ("lab", let word) where Int(third) != nil && word.first?.isLetter == true:
+      return LabFilesCommand.verbs.contains { $0._commandName == word } ? nil : ["up", "--lab", third]
     case ("images", "ls"), ("images", "list"): return ["docker", "image", "ls"]
+    case ("context", let word) where ["ls", "list", "use", "show"].contains(word) && !words.contains("--name"):
+      let nodes = ShellCompletion.nodeNames(ofLab: nil)
+      if nodes.contains(word) { return nil }
+      return word == "use" && nodes.contains(third) ? ["context", third, "--use"] : ["docker"] + words
     case ("class", "ls"), ("class", "list"): return ["class", "status"]
     case ("chaos", _) where words.contains("-n") || words.contains("-p"):
       return words.map { ["-n", "-p"].contains($0) ? "--name" : $0 }
@@ -62,54 +70,55 @@ enum VerbGuesses {
   }
 
   private static func pointer(for verb: String, _ rest: [String]) -> String? {
-    func typing(_ words: String..., then more: [String] = []) -> String { "Type \(quoted(words + more))." }
-    let tail = Array(rest.dropFirst())
+    advice(for: verb, rest)
+      ?? EquivalentCommand.words(for: verb, rest).map { "Type \(quoted(FlagGuesses.corrected($0) ?? $0))." }
+  }
+
+  /// Returns the answer to a verb for which one command is not enough.
+  private static func advice(for verb: String, _ rest: [String]) -> String? {
     switch (verb, rest.first) {
     case ("node", "add"), ("node", "create"), ("add", _), ("add-node", _), ("join", _): return addingNode
-    case ("node", "stop"), ("node", "start"), ("node", "kill"): return typing("chaos", then: rest)
-    case ("scale", let first):
-      return first?.contains("=") == true ? typing("docker", "service", "scale", then: rest) : addingNode
-    case ("create", _), ("init", _), ("cluster", "create"), ("cluster", "start"):
-      return typing("up", then: Array(rest.drop { ["cluster", "create", "start"].contains($0) }))
-    case ("delete", _), ("destroy", _), ("rm", _), ("reset", _), ("prune", _), ("cluster", "delete"):
+    case ("scale", let first) where first?.contains(/^(-|$|(worker|manager|node)s?(=|$))/) != false: return addingNode
+    case ("image", "load") where rest.dropFirst().first?.hasPrefix("-") == false, ("cache", _): return loadingImage
+    case ("use", let lab), ("switch", let lab):
+      let env = "\(CommandLineIO.program) env --name \((lab ?? "LAB").shellWord) leader"
+      return "Each command takes --name, and `eval \"$(\(env))\"` points your docker at that lab."
+    case ("delete", _), ("destroy", _), ("rm", _), ("remove", _), ("reset", _), ("prune", _), ("clean", _),
+      ("teardown", _),
+      ("cluster", "delete"):
       return deleting(rest.filter { !["cluster", "delete"].contains($0) })
-    case ("get", "nodes"), ("nodes", _), ("ip", _), ("leader", _): return typing("status")
-    case ("get", "services"), ("get", "pods"), ("services", _): return typing("docker", "service", "ls")
-    case ("get", _), ("cluster", _), ("clusters", _), ("profile", _): return typing("ls")
-    case ("logs", let name):
-      return
-        "A node's log is \(quoted(["exec", name ?? "manager1", "journalctl", "-u", "docker"])), and a service's is \(quoted(["docker", "service", "logs", name ?? "web"]))."
-    case ("lessons", _), ("lesson", _), ("labs", _), ("tutorial", _):
-      return "\(quoted(["lab", "ls"])) lists the lessons, and \(quoted(["up", "--lab", "100"])) opens one."
+    case ("logs", _):
+      let name = rest.last { $0.first?.isLetter == true }
+      let ofNode = quoted(["exec", name ?? "manager1", "journalctl", "-u", "docker"])
+      let ofService = quoted(["docker", "service", "logs"] + rest + (name == nil ? ["web"] : []))
+      return "A node's log is \(ofNode), and a service's is \(ofService)."
+    case ("lessons", _), ("lesson", _), ("labs", _), ("tutorial", _), ("learn", _):
+      let number = rest.first { Int($0) != nil } ?? "100"
+      return "\(quoted(["lab", "ls"])) lists the lessons, and \(quoted(["up", "--lab", number])) opens one."
     case ("restart", nil): return "Type \(quoted(["stop"])), and then \(quoted(["up"]))."
-    case ("pause", nil): return typing("clock", "pause")
-    case ("unpause", nil), ("resume", nil): return typing("clock", "resume")
-    case ("undo", nil): return typing("clock", "rewind")
-    case ("heal", nil): return typing("chaos", "heal", "all")
-    case ("snapshot", _), ("export", _), ("backup", _): return typing("save", "lab.swarmlab")
-    case ("restore", let file): return typing("up", "--from", file ?? "lab.swarmlab")
-    case ("port", _), ("port-forward", _), ("tunnel", _): return typing("ports")
-    case ("why", _), ("doctor", _), ("diagnose", _), ("describe", _): return typing("explain", then: rest.suffix(1))
-    case ("deploy", _), ("apply", _):
-      return typing("docker", "stack", "deploy", "-c", rest.first { $0.contains(".") } ?? "stack.yml", "app")
-    case ("drain", _), ("node", "drain"):
-      return typing("docker", "node", "update", "--availability", "drain", then: verb == "node" ? tail : rest)
-    case ("cp", _), ("scp", _): return typing("shell", "-c", (["scp"] + rest).map(\.shellWord).joined(separator: " "))
     case ("run", _):
       return "\(quoted(["docker", verb] + rest)) runs a container, and \(quoted(["lab", verb] + rest)) a lesson."
-    default: break
+    default: return nil
     }
-    if dockerVerbs.contains(verb) { return typing("docker", verb, then: rest) }
-    if FaultVerb(name: verb) != nil { return typing("chaos", verb, then: rest) }
-    let group = SwarmlabCommand.verbs.first { $0.verbs.contains { $0._commandName == verb } }
-    return group.map { typing($0._commandName, verb, then: rest) }
   }
 
   /// If the user has named anything, a plain `down` would delete the default lab in its place.
   private static func deleting(_ words: [String]) -> String {
-    let labs = (try? LabFolderLocator.current())?.labs.map(\.name) ?? []
-    let lab: [String] = words.isEmpty ? [] : ["--name", words.last(where: labs.contains) ?? "LAB"]
+    let isNode =
+      words.count == 1 && !labNames.contains(words[0]) && ShellCompletion.nodeNames(ofLab: nil).contains(words[0])
+    let named = isNode ? ["node"] + words : words
+    if named.count > 1, let command = EquivalentCommand.words(for: named[0], ["delete"] + named.dropFirst()),
+      command.starts(with: ["docker", named[0], "rm"])
+    {
+      return "Type \(quoted(command))."
+    }
+    let lab: [String] = words.isEmpty ? [] : ["--name", words.last(where: labNames.contains) ?? "LAB"]
     return "\(quoted(["down"] + lab)) deletes a whole lab with its data, and \(quoted(["stop"] + lab)) keeps the data."
+  }
+
+  private static var loadingImage: String {
+    "A lab needs no image loaded: it pulls any name, and simulates the program. "
+      + "\(quoted(["up", "--name", "real", "--containers", "real"])) starts a lab that runs your own images."
   }
 
   private static var addingNode: String {

@@ -99,6 +99,9 @@ package struct DryRunCommandLine: Sendable {
     if let verbs = plannableCommands[group] {
       return .badInput("`docker \(group)\(verb.map { " " + $0 } ?? "")` cannot be planned, only \(verbs.englishList).")
     }
+    let owners = plannableCommands.filter { $0.value.contains(group) }.map { "`\($0.key) \(group)`" }
+    let meant = group == "drain" ? ["`node update --availability drain`"] : owners
+    if !meant.isEmpty { return .badInput("in place of `\(group)`, write \(meant.joined(separator: " or ")).") }
     let fault = FaultParser.verbs.contains { $0.word == group } ? group : "power-cut"
     return .badInput(
       "`\(group.prefix { $0 != "=" && $0 != " " })` cannot be planned. Give, without quotes, a docker command that "
