@@ -25,6 +25,7 @@ import Testing
       ("save -o a.swarmlab", "save a.swarmlab"),
       ("scale web --replicas=5", "docker service scale web=5"),
       ("deploy a.yml shop", "docker stack deploy -c a.yml shop"),
+      ("scale --workers 5", "up --workers 5"), ("scale worker=5", "docker service scale worker=5"),
       ("snapshot one", "save one.swarmlab"), ("restore one", "up --name restored --from one.swarmlab"),
     ])
   func pointer(typed: String, meant: String) throws {

@@ -78,7 +78,9 @@ enum VerbGuesses {
   private static func advice(for verb: String, _ rest: [String]) -> String? {
     switch (verb, rest.first) {
     case ("node", "add"), ("node", "create"), ("add", _), ("add-node", _), ("join", _): return addingNode
-    case ("scale", let first) where first?.contains(/^(-|$|(worker|manager|node)s?(=|$))/) != false: return addingNode
+    case ("scale", let first) where first?.contains(/^(-|\d|(workers|managers|nodes)(=|$))/) != false:
+      let count = rest.joined(separator: "=").wholeMatch(of: /-*(workers|managers)=(\d+)/)
+      return count.map { "Type \(quoted(["up", "--\($0.1)", String($0.2)]))." } ?? addingNode
     case ("image", "load") where rest.dropFirst().first?.hasPrefix("-") == false, ("cache", _): return loadingImage
     case ("use", let lab), ("switch", let lab):
       let env = "\(CommandLineIO.program) env --name \((lab ?? "LAB").shellWord) leader"
