@@ -35,7 +35,9 @@ import Testing
 
   @Test(
     "where the exact command is not known, the error shows one like it",
-    arguments: [("clock ff 10m", "swarmlab clock advance"), ("save", "Example"), ("plan deploy", "`stack deploy`")])
+    arguments: [
+      ("dashboard --port 1", "swarmlab dashboard --no-open"), ("save", "Example"), ("plan deploy", "`stack deploy`"),
+    ])
   func example(typed: String, shown: String) throws {
     let result = try command.run(typed.components(separatedBy: " "))
     #expect(result.code == 64 && result.error.contains(shown), "\(result.error)")

@@ -29,12 +29,15 @@ enum HelpText {
     `swarmlab --help` lists every command. `swarmlab help up` describes one.
     """
 
-  /// Returns the examples of the innermost command that a command line names and that has any.
+  /// Returns the examples of the innermost command that a command line names and that has any. Returns nil for a
+  /// command that also runs at a lab's prompts, because its errors are the same everywhere.
   static func examples(for arguments: [String]) -> String? {
     var command: any ParsableCommand.Type = SwarmlabCommand.self
     var examples: Substring?
     for word in arguments {
       guard let inner = command.verbs.first(where: { $0._commandName == word }) else { break }
+      let family: [any ParsableCommand.Type] = [inner] + inner.verbs
+      if family.contains(where: { $0 is any ClusterControlSubcommand.Type }) { return nil }
       command = inner
       examples = inner.configuration.discussion.split(separator: "\n\n").first { $0.hasPrefix("Example") } ?? examples
     }
