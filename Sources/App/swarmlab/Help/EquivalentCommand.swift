@@ -65,7 +65,7 @@ enum EquivalentCommand {
     if let availability = availabilities[verb] { return ["node", "update", "--availability", availability] + rest }
     switch (verb, rest.first) {
     case ("node", let word?) where availabilities[word] != nil: return dockerCommand(for: word, tail)
-    case ("node", "delete"), ("node", "rm"), ("node", "remove"): return ["node", "rm", "--force"] + tail
+    case ("node", "delete"): return ["node", "rm", "--force"] + tail
     case (_, "delete") where isDockerCommand(verb, "rm"): return [verb, "rm"] + tail
     case ("promote", _), ("demote", _): return ["node", verb] + rest
     case ("scale", let service?) where !service.contains("="):

@@ -11,7 +11,7 @@ enum FlagGuesses {
     "-w": "--workers",
     "--duration": "--for", "--rps": "--rate", "--lesson": "--lab", "--url": "--no-open", "-f": "-c", "--file": "-c",
     "--docker-version": "--engine-version", "list": "ls", "unpause": "resume", "skip": "advance", "forward": "advance",
-    "start": "up", "--config": "-f", "--control-planes": "--managers", "--kubernetes-version": "--engine-version",
+    "start": "up", "--config": "-f", "--control-planes": "--managers",
     "--stack-file": "-c", "--report": "--html", "--runs": "--seeds", "back": "rewind",
   ]
   /// What does to one node what these verbs do to a lab.
