@@ -8,7 +8,7 @@ package struct Incident: Sendable {
   let seed: UInt64
   let level: Int
   let application: IncidentApplication
-  /// The causes in the order in which they are planted: in the stack file, in services, and last in nodes.
+  /// The causes in the order in which they are planted.
   var causes: [PlantedCause]
   var symptom: IncidentSymptom = .error
   /// Whether the check deploys the stack file, and compares with the state before the break. A teacher's repair may lead
@@ -107,7 +107,6 @@ package struct Incident: Sendable {
     // Level 3 is harder by its first cause, and only now and then by a third.
     let count = level == 3 && recipes.count > level ? random.pick([2, 2, 2, 3]) ?? level : level
     for _ in 1..<count { plantFirstFitting(of: further.filter { !kindsOfLevel.contains($0.cause) } + further) }
-    let byHand = causes.filter { !$0.recipe.deploys }
-    return causes.filter(\.recipe.deploys) + byHand.filter { $0.service != nil } + byHand.filter { $0.service == nil }
+    return causes.sorted { $0.stage < $1.stage }
   }
 }

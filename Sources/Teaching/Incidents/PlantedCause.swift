@@ -42,6 +42,17 @@ struct PlantedCause: Sendable {
     guard needed.allSatisfy({ values[$0] != nil }), claims.isDisjoint(with: taken) else { return nil }
   }
 
+  /// The order in which causes are planted. Repairs run the other way round, since most of them need a quorum.
+  enum Stage: Comparable {
+    case stackFile, service, node, quorum
+  }
+
+  var stage: Stage {
+    if recipe.deploys { return .stackFile }
+    if claims.contains("quorum") { return .quorum }
+    return service == nil ? .node : .service
+  }
+
   var service: String? { values["service"] }
 
   func fill(_ text: String) -> String { text.filled(with: values) }

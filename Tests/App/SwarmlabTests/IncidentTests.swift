@@ -112,6 +112,17 @@ import Testing
     #expect(text.contains("Wrote a.lab.md"))
   }
 
+  @Test("the managers are unlocked before a repair that needs them", arguments: [1, 43])
+  func repairOrder(seed: Int) throws {
+    let text = try Command().script(
+      """
+      swarmlab lab incident --seed \(seed) --level 2 --only locked-manager --only forgotten-drain a.lab.md >&2
+      grep -A1 '^```solution' a.lab.md; grep '^causes' a.lab.md
+      """
+    ).out
+    #expect(text.contains("docker swarm unlock") && text.contains("node-unavailable"), "\(text)")
+  }
+
   @Test func anInterruptedSetupIsMadeAgain() throws {
     let text = try Command().script(
       """
