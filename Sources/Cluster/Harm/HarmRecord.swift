@@ -24,12 +24,18 @@ package struct HarmRecord: Sendable, Archivable {
   }
 
   /// Records a run from `start` to `end`, which is nil without a quorum. `observed` are the losses in between.
-  package init(from start: SwarmStateSnapshot?, to end: SwarmStateSnapshot?, observed: [Loss]) {
+  ///
+  /// Without `hasUserCommands`, every rollback is one that Swarm has made by itself.
+  package init(
+    from start: SwarmStateSnapshot?, to end: SwarmStateSnapshot?, observed: [Loss], hasUserCommands: Bool = true
+  ) {
     guard let end else {
       self.init(observed + [Loss(.quorumLost)])
       return
     }
-    let own = end.serviceNames.flatMap { [end.shortage(of: $0, since: start), end.failedUpdate(of: $0, since: start)] }
+    let own = end.serviceNames.flatMap {
+      [end.shortage(of: $0, since: start), end.failedUpdate(of: $0, since: start, hasUserCommands: hasUserCommands)]
+    }
     self.init(observed + own.compactMap { $0 })
   }
 
@@ -83,7 +89,7 @@ extension SwarmStateSnapshot {
   }
 
   /// Returns how a service's update has gone wrong since `start`.
-  fileprivate func failedUpdate(of service: String, since start: SwarmStateSnapshot?) -> Loss? {
+  fileprivate func failedUpdate(of service: String, since start: SwarmStateSnapshot?, hasUserCommands: Bool) -> Loss? {
     guard let update = updates[service], let spec = specs[service]?.value else { return nil }
     let earlier = start?.tasks(of: service) ?? []
     let new = tasks(of: service).filter { task in !earlier.contains { $0.id == task.id } }
@@ -93,7 +99,8 @@ extension SwarmStateSnapshot {
     switch update.state {
     case .paused, .rollbackPaused:
       // Swarm takes the end of any new task for a failure, also of one that has done its work.
-      let hasOnlyFinished = !new.contains(where: \.hasFailed) && ServiceLifetime(of: spec).isMeantToEnd
+      let wasCutShort = new.contains { $0.state == "shutdown" } && !new.contains { $0.state == "complete" }
+      let hasOnlyFinished = !wasCutShort && !new.contains(where: \.hasFailed) && ServiceLifetime(of: spec).isMeantToEnd
       return hasOnlyFinished || update == start?.updates[service] ? nil : Loss(.updatePaused, of: service)
     case .updating, .rollbackStarted:
       let isStuck = tasks(of: service).contains { task in
@@ -103,8 +110,11 @@ extension SwarmStateSnapshot {
       }
       return isStuck ? Loss(.updateEndless, of: service) : nil
     case .rollbackCompleted:
-      // A rollback that the user has asked for is no loss, and has no failed task.
-      return new.contains { $0.hasFailed || $0.state == "complete" } ? Loss(.updateRolledBack, of: service) : nil
+      // A rollback that the user has asked for is no loss, and has no failed task. But Swarm also rolls back for a new
+      // task that was only shut down, as on a node that was lost.
+      let isAutomatic =
+        !hasUserCommands && update != start?.updates[service] || new.contains { $0.hasFailed || $0.state == "complete" }
+      return isAutomatic ? Loss(.updateRolledBack, of: service) : nil
     default: return nil
     }
   }

@@ -57,6 +57,26 @@ import Testing
     #expect(report.advisorySections[0].section.lastingHarms.contains { $0.finding?.kind == .severalWriters })
   }
 
+  @Test(
+    "an update that a lost node ends is reported, although no task failed",
+    arguments: [("rollback", "a new task ended early"), ("pause", "is paused, and never ends")])
+  func endedUpdate(action: String, expected: String) throws {
+    let report = try run(
+      """
+      services:
+        api:
+          image: example/orders:1
+          healthcheck: {test: [CMD, wget, -qO-, "http://127.0.0.1:8000/"], interval: 5s}
+          deploy:
+            replicas: 3
+            placement: {constraints: [node.role == worker]}
+            update_config: {order: start-first, failure_action: \(action)}
+            restart_policy: {condition: on-failure}
+      """)
+    let lines = report.harderLines(isBrief: false).joined(separator: "\n")
+    #expect(lines.includes(expected), "\(lines)")
+  }
+
   @Test("the only pair that ends a site is its node with the only manager") func pairs() throws {
     let survey = try TestExperiment(Self.web("replicas: 1"), Self.smallSwarm + ["--pairs"]).run().pairSurveys[0]
     #expect(survey.answer == "1 of 6 pairs of nodes ends the site; 2 more do other lasting harm.")

@@ -17,7 +17,10 @@ extension OutageAnalyzer {
     guard let after, update.message != RestoredServiceState.updateMessage else { return nil }
     let state = update.state
     if [.paused, .rollbackStarted, .rollbackPaused, .rollbackCompleted].contains(state) {
-      let error = after.lastError(of: service.name) ?? update.message
+      let error =
+        after.lastError(of: service.name)
+        ?? (state == .rollbackCompleted && impact.events.contains(.nodeLoss)
+          ? "a new task ended early" : update.message)
       var found = makeFinding(
         .updateFailed, for: service, evidence: "The update of \(service.name) failed (\(state.apiName)): \(error).",
         remedy: "Correct the new version"

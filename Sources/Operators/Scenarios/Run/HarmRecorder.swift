@@ -15,15 +15,24 @@ struct HarmRecorder {
   private(set) var before: HarmRecord = HarmRecord()
   private let application: ApplicationDescription
   private let start: SwarmStateSnapshot
+  private let hasUserCommands: Bool
   private var watcher: ContainerWatcher?
   private var ledgerOfTasks: DataLedger
 
   init(
-    of application: ApplicationDescription, from steady: SteadyState, isDryRun: Bool, on backend: any ExperimentBackend,
+    of application: ApplicationDescription, in scenario: FaultScenario, from steady: SteadyState,
+    on backend: any ExperimentBackend,
     leader: HostID?
   ) {
     self.application = application
     start = steady.view
+    hasUserCommands = scenario.steps.contains { step in
+      switch step.action {
+      case .command, .docker: true
+      default: false
+      }
+    }
+    let isDryRun = scenario.isDryRun
     func dataUse(of spec: ServiceSpec) -> DataUse? { application.dataUse(of: spec, trustsName: !isDryRun) }
     ledgerOfTasks = DataLedger(holders: [], dataUse: dataUse)
     guard isDryRun || application.services.contains(where: { $0.value.state == .data }) else { return }
@@ -58,7 +67,8 @@ struct HarmRecorder {
     }
     let ofSingleStores = ledger.losses.filter { application[$0.service].members.isEmpty }
     let ofClusters = services.filter(hasClusterLostData).map { Loss(.dataLost, of: $0.name) }
-    return HarmRecord(from: start, to: end, observed: ofSingleStores + ofClusters + measured)
+    return HarmRecord(
+      from: start, to: end, observed: ofSingleStores + ofClusters + measured, hasUserCommands: hasUserCommands)
   }
 
   /// If a clustered store has kept its quorum, its new members are assumed to have received a copy of the data.

@@ -68,7 +68,7 @@ final class ScenarioExecutor {
     let observer = hosts.first { !absent.contains($0) } ?? SteadyState.manager
     monitor = ScenarioMonitor(of: steady, application: plan.application, on: backend, observer: observer)
     recorder = HarmRecorder(
-      of: plan.application, from: steady, isDryRun: scenario.isDryRun, on: backend, leader: monitor.replicaCounts.leader
+      of: plan.application, in: scenario, from: steady, on: backend, leader: monitor.replicaCounts.leader
     )
     firstLeader = monitor.replicaCounts.leader
     victims = absent
