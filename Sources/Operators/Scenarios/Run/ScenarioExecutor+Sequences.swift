@@ -86,7 +86,8 @@ extension ScenarioExecutor {
     try injectFaults([plan.nodeLossVerb.word, node ?? busiestNode, "--for", Self.nodeAbsence.description])
   }
 
-  /// Loses the node on which a service's first new task starts.
+  /// Loses the node on which a service's first new task starts. A new leader begins the update again and overlooks that
+  /// task, so the leader's node is taken only with the last replica.
   func loseNodeDuringUpdate() throws(ExperimentError) {
     let service = try turn(among: steady.replicas.keys)
     let earlier = steady.view.tasks(of: service).map(\.id)
@@ -95,7 +96,10 @@ extension ScenarioExecutor {
     var node: String?
     try monitorCluster {
       let tasks = monitor.replicaCounts.leader.flatMap(snapshot(at:))?.tasks(of: service) ?? []
-      node = tasks.first { !earlier.contains($0.id) && ["starting", "running"].contains($0.state) }?.node
+      let nodes = tasks.filter { !earlier.contains($0.id) && ["starting", "running"].contains($0.state) }.map(\.node)
+      let leader = monitor.replicaCounts.leader.map { backend.firstNodeNames[$0.index] }
+      let isLast = nodes.count >= steady.replicas[existing: service] || !monitor.replicaCounts.isUpdating
+      node = nodes.first { $0 != leader } ?? (isLast ? nodes.first : nil)
       return node != nil || monitor.elapsed >= deadline
     }
     try injectFaults([plan.nodeLossVerb.word, node ?? busiestNode, "--for", Self.nodeAbsence.description])
