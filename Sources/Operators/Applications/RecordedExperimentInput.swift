@@ -66,7 +66,7 @@ package final class ExperimentInputReader {
   /// Adds a file to `capturedFolder`, and returns its path.
   package func addCapturedFile(_ content: [UInt8], named name: String) -> String {
     let path = Self.capturedFolder + "/" + name
-    recorded.files[path] = content
+    provide(content, at: path)
     return path
   }
 

@@ -100,8 +100,9 @@ struct LabUpCommand: ParsableCommand {
     }
     if !real.areWanted, let context = real.engine {
       throw ValidationError(
-        "Here --context is for real containers: add --containers real. To copy that swarm, run "
-          + "`swarmlab capture --context \(context) swarm.json`, and then `swarmlab up --from swarm.json`.")
+        "To copy that swarm, run `swarmlab capture --context \(context.shellWord) swarm.json`, and then "
+          + "`swarmlab up --from swarm.json`. Here --context needs --containers real, which starts the lab's "
+          + "containers on that engine.")
     }
     if let speed, speed != 1, real.areWanted {
       throw ValidationError("--speed \(speed): real containers run in real time; leave out one of the two.")

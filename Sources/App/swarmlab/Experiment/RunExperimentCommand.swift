@@ -35,8 +35,9 @@ struct RunExperimentCommand: ParsableCommand {
 
       With --context alone, it reads that swarm as `capture` does, and tests a simulated copy.
 
-      With --containers real, your own images run on your Docker engine, in real time. The report then shows where \
-      they differ from what was inferred, and --describe prints the corrected description.
+      With --containers real, your own images run on your Docker engine, in real time. --context then names the \
+      engine that runs them, so do not give it a production one. The report shows where they differ from what was \
+      inferred, and --describe prints the corrected description.
 
       Exit status: 0 if it passed, 1 if a threshold was exceeded or the stack is worse than before, 2 if it \
       cannot tell, 64 for an invalid flag or file.
