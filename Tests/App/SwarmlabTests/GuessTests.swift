@@ -26,6 +26,10 @@ import Testing
       ("scale web --replicas=5", "docker service scale web=5"),
       ("deploy a.yml shop", "docker stack deploy -c a.yml shop"),
       ("scale --workers 5", "up --workers 5"), ("scale worker=5", "docker service scale worker=5"),
+      ("env -u", "env --unset"), ("up --worker 2", "up --workers 2"), ("create cluster --wait 5m", "up"),
+      ("load manager1:80 -d 2s", "load manager1:80 --for 2s"), ("kubectl -- get nodes", "status"),
+      ("machine ls", "shell -c 'docker-machine ls'"), ("tag a b", "docker tag a b"), ("ls other", "ls"),
+      ("scale web", "docker service scale web=REPLICAS"), ("service lss", "docker service --help"),
       ("snapshot one", "save one.swarmlab"), ("restore one", "up --name restored --from one.swarmlab"),
     ])
   func pointer(typed: String, meant: String) throws {
@@ -65,6 +69,17 @@ import Testing
   @Test("docker with a node in a flag is told about exec") func dockerOnNode() throws {
     let result = try command.script("swarmlab up --workers 1 >&2; swarmlab docker --node worker1 ps || echo $?")
     #expect(result.lines == ["125"] && result.error.contains("swarmlab exec worker1 docker ps`"))
+  }
+
+  @Test("a fault with its operands in flags is shown without them") func faultWithFlags() throws {
+    let found = try command.script(
+      """
+      swarmlab up --workers 1 >&2
+      swarmlab chaos slow --node=worker1 --delay 70ms --for 9s 2>&1 || true
+      swarmlab chaos kill all --except manager1 2>&1 || true
+      """
+    ).lines
+    #expect(found[0].hasSuffix("`chaos slow worker1 70ms --for 9s`") && !found[1].contains("manager1"), "\(found)")
   }
 
   @Test("an experiment reads a context, whose nodes have roles and not just names") func context() throws {

@@ -32,7 +32,9 @@ struct HistoryReportCommand: ParsableCommand {
   @Option(help: .private) var reach: Int64?
 
   func validate() throws {
-    if json == (file != nil) { throw ValidationError("Name a file to write, such as report.html, or use --json.") }
+    if json == (file != nil) {
+      throw ValidationError("Name a file to write, as in `swarmlab report report.html`, or use --json.")
+    }
     if let file, ![".html", ".htm"].contains(where: file.lowercased().hasSuffix),
       !CommandOutputFile(path: file).isStream
     {

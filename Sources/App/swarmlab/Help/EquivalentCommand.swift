@@ -7,10 +7,6 @@ import World
 
 /// Finds the swarmlab command that does what a verb of docker, kubectl, kind, k3d or minikube does.
 enum EquivalentCommand {
-  private static let dockerVerbs: Set<String> = [
-    "node", "service", "stack", "swarm", "network", "volume", "secret", "config", "container", "image", "compose", "ps",
-    "info", "inspect", "events", "build", "pull", "push", "stats", "system",
-  ]
   private static let availabilities: [String: String] = ["drain": "drain", "cordon": "pause", "uncordon": "active"]
 
   /// Returns the words that follow `swarmlab`; nil if no command is known.
@@ -19,7 +15,9 @@ enum EquivalentCommand {
     if let words = dockerCommand(for: verb, rest) { return ["docker"] + words }
     if FaultVerb(name: verb) != nil { return ["chaos", verb] + rest }
     let group = SwarmlabCommand.verbs.first { $0.verbs.contains { $0._commandName == verb } }
-    return group.map { [$0._commandName, verb] + rest }
+    if let group { return [group._commandName, verb] + rest }
+    let isDockers = verb == "compose" || DockerCommandLine.rootCommand.subcommand(verb) != nil
+    return isDockers ? ["docker", verb] + rest : nil
   }
 
   private static func ownCommand(for verb: String, _ rest: [String]) -> [String]? {
@@ -27,9 +25,12 @@ enum EquivalentCommand {
     switch (verb, rest.first) {
     case ("node", let fault?) where FaultVerb(name: fault) != nil && !isDockerCommand(verb, fault):
       return ["chaos"] + rest
-    case ("service", let name?) where !isDockerCommand(verb, name) && tail.allSatisfy { $0.hasPrefix("-") }:
-      return ["ports"]
-    case ("create", let noun?) where dockerVerbs.contains(noun): return ["docker", noun, verb] + tail
+    case ("service", _) where rest.contains("--url"): return ["ports"]
+    case ("kubectl", _):
+      let inner = rest.drop { $0 == "--" }
+      return inner.first.flatMap { words(for: $0, Array(inner.dropFirst())) }
+    case ("machine", _), ("docker-machine", _): return inShell(["docker-machine"] + rest)
+    case ("create", let noun?) where isDockerCommand(noun, verb): return ["docker", noun, verb] + tail
     case ("create", _), ("init", _), ("cluster", "create"), ("cluster", "start"):
       return ["up"] + rest.drop { ["cluster", "create", "start"].contains($0) }
     case ("shutdown", nil), ("halt", nil), ("suspend", nil), ("cluster", "stop"): return ["stop"] + tail
@@ -55,7 +56,7 @@ enum EquivalentCommand {
     case ("snapshot", _), ("export", _), ("backup", _): return ["save", savedLab(rest.last)]
     case ("port", _), ("port-forward", _), ("tunnel", _): return ["ports"]
     case ("why", _), ("doctor", _), ("diagnose", _), ("describe", _): return ["explain"] + rest.suffix(1)
-    case ("cp", _), ("scp", _): return ["shell", "-c", (["scp"] + rest).map(\.shellWord).joined(separator: " ")]
+    case ("cp", _), ("scp", _): return inShell(["scp"] + rest)
     default: return nil
     }
   }
@@ -65,18 +66,24 @@ enum EquivalentCommand {
     if let availability = availabilities[verb] { return ["node", "update", "--availability", availability] + rest }
     switch (verb, rest.first) {
     case ("node", let word?) where availabilities[word] != nil: return dockerCommand(for: word, tail)
-    case ("node", "delete"): return ["node", "rm", "--force"] + tail
+    case ("docker-compose", _): return ["compose"] + rest
     case (_, "delete") where isDockerCommand(verb, "rm"): return [verb, "rm"] + tail
     case ("promote", _), ("demote", _): return ["node", verb] + rest
     case ("scale", let service?) where !service.contains("="):
-      return ["service", "scale", "\(service)=\(tail.last?.split(separator: "=").last ?? "3")"]
+      return ["service", "scale", "\(service)=\(tail.last?.split(separator: "=").last ?? "REPLICAS")"]
     case ("scale", _), ("rollback", _?), ("update", _?): return ["service", verb] + rest
-    case ("get", let objects?): return listing(objects) ?? ["service", "ls"]
+    case ("get", "pods"), ("get", "tasks"), ("tasks", nil): return ["service", "ps", "SERVICE"]
+    case ("get", "all"), ("get", "deployments"), ("get", "svc"): return ["service", "ls"]
+    case ("get", let objects?): return listing(objects) ?? listing(objects + "s")
     case ("deploy", _), ("apply", _):
       let name = rest.last { !$0.contains(".") && !$0.hasPrefix("-") }
       return ["stack", "deploy", "-c", stackFile(in: rest) ?? "stack.yml", name ?? "app"]
-    default: return dockerVerbs.contains(verb) ? [verb] + rest : listing(verb)
+    default: return listing(verb)
     }
+  }
+
+  private static func inShell(_ command: [String]) -> [String] {
+    ["shell", "-c", command.map(\.shellWord).joined(separator: " ")]
   }
 
   /// Returns the command that lists objects such as `networks`.
@@ -89,7 +96,7 @@ enum EquivalentCommand {
     words.first { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }
   }
 
-  private static func isDockerCommand(_ group: String, _ word: String) -> Bool {
+  static func isDockerCommand(_ group: String, _ word: String) -> Bool {
     word.hasPrefix("-") || DockerCommandLine.rootCommand.subcommand(group)?.subcommand(word) != nil
   }
 

@@ -9,7 +9,7 @@ enum FlagGuesses {
     "-p": "--name", "-n": "--name", "--profile": "--name", "--cluster": "--name", "--lab": "--name",
     "--servers": "--managers", "--masters": "--managers", "-m": "--managers", "--agents": "--workers",
     "-w": "--workers",
-    "--duration": "--for", "--rps": "--rate", "--lesson": "--lab", "--url": "--no-open", "-f": "-c", "--file": "-c",
+    "--rps": "--rate", "--lesson": "--lab", "--url": "--no-open", "-f": "-c", "--file": "-c",
     "--docker-version": "--engine-version", "list": "ls", "unpause": "resume", "skip": "advance", "forward": "advance",
     "start": "up", "--config": "-f", "--control-planes": "--managers",
     "--stack-file": "-c", "--report": "--html", "--runs": "--seeds", "back": "rewind",
@@ -27,7 +27,7 @@ enum FlagGuesses {
   /// Returns what to type in place of a command line that the parser has refused; nil if nothing is known.
   static func pointer(for arguments: [String]) -> String? {
     guard let verb = arguments.first else { return nil }
-    let labs = VerbGuesses.labNames
+    let labs = ShellCompletion.labs
     if ["down", "stop"].contains(verb), arguments.contains(where: ["--all", "-a", "all"].contains) {
       let commands = labs.map { VerbGuesses.quoted([verb, "--name", $0]) }.joined(separator: ", ")
       return labs.isEmpty
@@ -59,18 +59,19 @@ enum FlagGuesses {
 
   /// Returns a command line that the parser accepts, and that differs from this one in at most two places.
   static func corrected(_ arguments: [String]) -> [String]? {
-    let labs = VerbGuesses.labNames
+    let labs = ShellCompletion.labs
     // No real command line is longer, and the search grows with the square.
     if arguments.count > 24 { return nil }
     let words = arguments.flatMap { $0.hasPrefix("-") ? $0.split(separator: "=", maxSplits: 1).map(String.init) : [$0] }
-    let once = corrections(of: words, labs: labs)
-    return ([arguments] + once + once.flatMap { corrections(of: $0, labs: labs) }).first {
+    let flags = ShellCompletion.candidates(for: words.prefix { !$0.hasPrefix("-") } + ["-"])
+    let once = corrections(of: words, labs: labs, flags: flags)
+    return ([arguments] + once + once.flatMap { corrections(of: $0, labs: labs, flags: flags) }).first {
       (try? SwarmlabCommand.parseCommandLine($0)) != nil
     }
   }
 
   /// Returns the command lines that differ from this one in one place.
-  private static func corrections(of words: [String], labs: [String]) -> [[String]] {
+  private static func corrections(of words: [String], labs: [String], flags: [String]) -> [[String]] {
     words.indices.dropFirst().flatMap { index -> [[String]] in
       func replacing(_ count: Int, with others: String...) -> [String] {
         Array(words[..<index]) + others + Array(words[(index + count)...])
@@ -83,7 +84,8 @@ enum FlagGuesses {
       let namesFile = ["-o", "--output"].contains(word) && ["save", "report", "capture"].contains(words[0])
       if namesFile || ["--node", "--service"].contains(word) { return [replacing(1)] }
       if word == "--ha" { return [replacing(1, with: "--managers", "3")] }
-      if word == "--driver", !next.isEmpty { return [replacing(2)] }
+      let hasDuration = word.hasPrefix("-") && Duration(parsing: next) != nil
+      if word == "--driver" && !next.isEmpty || word == "--wait" && hasDuration { return [replacing(2)] }
       // A noun that says what the next word is, as in `explain service web`.
       if index == 1, nouns.contains(word), !next.isEmpty, words[0] != "down" { return [replacing(1)] }
       if index == 1, labs.contains(word) || words[0] == "up" && !word.hasPrefix("-") {
@@ -92,7 +94,17 @@ enum FlagGuesses {
       }
       // After -p, a number is a port and no profile.
       let other = word == "-p" && next.first?.isNumber == true ? nil : renamed[word]
-      return (other.map { [replacing(1, with: $0)] } ?? []) + (needless.contains(word) ? [replacing(1)] : [])
+      let isLength = hasDuration && ["-d", "-t", "-z", "--duration", "--time"].contains(word)
+      let isListed = renamed[word] != nil || needless.contains(word)
+      let meant = isLength ? "--for" : isListed ? other : flag(abbreviatedAs: word, among: flags)
+      return (meant.map { [replacing(1, with: $0)] } ?? []) + (needless.contains(word) ? [replacing(1)] : [])
     }
+  }
+
+  /// Returns the only flag that begins like an unknown one, as `--unset` does for `-u`.
+  private static func flag(abbreviatedAs word: String, among flags: [String]) -> String? {
+    guard word.hasPrefix("-"), !flags.contains(word) else { return nil }
+    let matches = flags.filter { $0.hasPrefix("--" + word.drop { $0 == "-" }) }
+    return matches.count == 1 ? matches[0] : nil
   }
 }

@@ -52,7 +52,7 @@ enum ShellCompletion {
     }
   }
 
-  private static var labs: [String] { (try? LabFolderLocator.current())?.labs.map(\.name) ?? [] }
+  static var labs: [String] { (try? LabFolderLocator.current())?.labs.map(\.name) ?? [] }
 
   private static var lessons: [String] {
     let numbers = BuiltInLabs.names.map { String($0.prefix(while: \.isNumber)) }.filter { !$0.isEmpty }

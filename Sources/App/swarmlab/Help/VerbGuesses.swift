@@ -7,7 +7,7 @@ import SimBase
 /// The verbs that users know from docker, kind, k3d and minikube.
 enum VerbGuesses {
   private static let aliases: [String: String] = [
-    "start": "up", "list": "ls", "version": "--version", "docker-env": "env", "ui": "dashboard",
+    "start": "up", "list": "ls", "version": "--version", "-v": "--version", "docker-env": "env", "ui": "dashboard",
     "--generate-completion-script": "completion",
   ]
 
@@ -23,14 +23,12 @@ enum VerbGuesses {
     if verb == "help", rest.count == 1 { return try [verb] + translate(rest).prefix(1) }
     if SwarmlabCommand.verbs.contains(where: { $0._commandName == verb }) { return arguments }
     // Without a node, `env` means the laptop, which is in no swarm.
-    if arguments == ["docker-env"] { return ["env", "leader"] }
+    if arguments == ["docker-env"] { return ["env"] + ShellCompletion.nodeNames(ofLab: nil).prefix(1) }
     if let alias = aliases[verb] { return [alias] + rest }
     if verb == "ssh" { return login(rest) }
     guard let pointer = pointer(for: verb, rest) else { return arguments }
     throw .malformed("there is no command '\(verb)'. \(pointer)".printable)
   }
-
-  static var labNames: [String] { (try? LabFolderLocator.current())?.labs.map(\.name) ?? [] }
 
   static func quoted(_ words: [String]) -> String {
     "`" + ([CommandLineIO.program] + words.map(\.shellWord)).joined(separator: " ") + "`"
@@ -48,6 +46,7 @@ enum VerbGuesses {
     case ("lab", "start"), ("lab", "open"), ("lab", "up"): return ["up", "--lab", third.isEmpty ? "100" : third]
     case ("lab", let word) where Int(third) != nil && word.first?.isLetter == true:
       return LabFilesCommand.verbs.contains { $0._commandName == word } ? nil : ["up", "--lab", third]
+    case ("status", "--watch"), ("status", "-w"): return ["dashboard"] + words.dropFirst(2)
     case ("images", "ls"), ("images", "list"): return ["docker", "image", "ls"]
     case ("context", let word) where ["ls", "list", "use", "show"].contains(word) && !words.contains("--name"):
       let nodes = ShellCompletion.nodeNames(ofLab: nil)
@@ -78,6 +77,10 @@ enum VerbGuesses {
   private static func advice(for verb: String, _ rest: [String]) -> String? {
     switch (verb, rest.first) {
     case ("node", "add"), ("node", "create"), ("add", _), ("add-node", _), ("join", _): return addingNode
+    case ("node", "delete"): return removingNodes(Array(rest.dropFirst()))
+    case ("service", let word?) where rest.count == 1 && !EquivalentCommand.isDockerCommand(verb, word):
+      return
+        "\(quoted(["ports"])) lists the services' addresses, and \(quoted(["docker", verb, "--help"])) the commands."
     case ("scale", let first) where first?.contains(/^(-|\d|(workers|managers|nodes)(=|$))/) != false:
       let count = rest.joined(separator: "=").wholeMatch(of: /-*(workers|managers)=(\d+)/)
       return count.map { "Type \(quoted(["up", "--\($0.1)", String($0.2)]))." } ?? addingNode
@@ -106,16 +109,22 @@ enum VerbGuesses {
 
   /// If the user has named anything, a plain `down` would delete the default lab in its place.
   private static func deleting(_ words: [String]) -> String {
-    let isNode =
-      words.count == 1 && !labNames.contains(words[0]) && ShellCompletion.nodeNames(ofLab: nil).contains(words[0])
-    let named = isNode ? ["node"] + words : words
-    if named.count > 1, let command = EquivalentCommand.words(for: named[0], ["delete"] + named.dropFirst()),
-      command.starts(with: ["docker", named[0], "rm"])
-    {
-      return "Type \(quoted(command))."
+    let labNames = ShellCompletion.labs
+    if words.count == 1, !labNames.contains(words[0]), ShellCompletion.nodeNames(ofLab: nil).contains(words[0]) {
+      return removingNodes(words)
+    }
+    if words.count > 1, EquivalentCommand.isDockerCommand(words[0], "rm") {
+      let names = Array(words.dropFirst())
+      return words[0] == "node" ? removingNodes(names) : "Type \(quoted(["docker", words[0], "rm"] + names))."
     }
     let lab: [String] = words.isEmpty ? [] : ["--name", words.last(where: labNames.contains) ?? "LAB"]
     return "\(quoted(["down"] + lab)) deletes a whole lab with its data, and \(quoted(["stop"] + lab)) keeps the data."
+  }
+
+  private static func removingNodes(_ names: [String]) -> String {
+    let nodes: [String] = names.isEmpty ? ["NODE"] : names
+    return "\(quoted(["chaos", "stop"] + nodes)) shuts a node down. "
+      + "\(quoted(["docker", "node", "rm", "--force"] + nodes)) expels a worker from the swarm, even if it runs tasks."
   }
 
   private static var loadingImage: String {

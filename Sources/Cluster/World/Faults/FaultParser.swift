@@ -43,7 +43,8 @@ public enum FaultParser {
       throw ParseError(reason: "there is no fault '\(word)': \(FaultVerb.pointer(for: word) ?? list)", isUsage: true)
     }
     if let flag = arguments.first(where: { $0.hasPrefix("--") }) {
-      throw ParseError(reason: "there is no option \(flag): \(usageError(for: verb).reason)", isUsage: true)
+      let usage = usageError(for: verb, example: operands(of: verb, inFlags: arguments, duration: duration, in: world))
+      throw ParseError(reason: "there is no option \(flag): \(usage.reason)", isUsage: true)
     }
     if duration != nil && !verb.isPersistent {
       throw ParseError(reason: "chaos \(word) is a one-time event, so it takes no --for", isUsage: true)
@@ -216,10 +217,25 @@ public enum FaultParser {
   private static var list: String { verbs.map(\.word).joined(separator: ", ") }
 
   /// Returns the error for invalid arguments, with the verb's usage and an example.
-  static func usageError(for verb: FaultVerb) -> ParseError {
-    let hint = verb.example.contains("|") ? " (quote it: a shell reads | as a pipe)" : ""
+  static func usageError(for verb: FaultVerb, example: String? = nil) -> ParseError {
+    let example = example ?? verb.example
+    let hint = example.contains("|") ? " (quote it: a shell reads | as a pipe)" : ""
     return ParseError(
-      reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(verb.example)`\(hint)", isUsage: true)
+      reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(example)`\(hint)", isUsage: true)
+  }
+
+  /// Rewrites arguments such as `--node worker1` without their flags. Returns nil if that gives no valid fault.
+  private static func operands(
+    of verb: FaultVerb, inFlags arguments: [String], duration: Duration?, in world: any FaultInjectableCluster
+  ) -> String? {
+    func isValid(_ words: [String]) -> Bool { (try? parseCommand([verb.word] + words, in: world)) != nil }
+    // A fault that is complete before its first flag was meant to be changed by it, as by `--except manager1`.
+    if isValid(Array(arguments.prefix { !$0.hasPrefix("--") })) { return nil }
+    let parts = arguments.flatMap {
+      $0.hasPrefix("--") ? $0.split(separator: "=", maxSplits: 1).map(String.init) : [$0]
+    }
+    let values = parts.filter { !$0.hasPrefix("--") } + (duration.map { ["--for", $0.description] } ?? [])
+    return isValid(values) ? values.joined(separator: " ") : nil
   }
 
   private static func extractDuration(from arguments: [String]) throws(ParseError) -> (
@@ -230,7 +246,7 @@ public enum FaultParser {
       word.contains("|") ? word.replacing("|", with: " | ").split(separator: " ").map(String.init) : [word]
     }
     rest = rest.map { $0 == "--all" ? "all" : $0 }
-    guard let index = rest.firstIndex(where: { ["--for", "--duration"].contains($0.prefix { $0 != "=" }) }) else {
+    guard let index = rest.firstIndex(where: { ["--for", "--duration", "-d"].contains($0.prefix { $0 != "=" }) }) else {
       return (rest, nil)
     }
     var text = String(rest.remove(at: index).drop { $0 != "=" }.dropFirst())

@@ -52,6 +52,7 @@ public enum FaultVerb: String, CaseIterable, Sendable {
     case "drain": "write `docker node update --availability drain NODE`"
     case "clear", "reset", "restore", "rm", "reconnect":
       "`chaos heal all` ends every fault, and `chaos heal NODE` those of a node"
+    case "random", "monkey": "`chaos kill 'one(all)'` kills a random node"
     case "status", "show": "`chaos ls` lists the active faults"
     default: closestMatch(to: word, among: allCases.map(\.word)).map { "did you mean \($0)? `chaos --help` lists all" }
     }
