@@ -59,7 +59,7 @@ import Testing
 
   @Test(
     "an update that a lost node ends is reported, although no task failed",
-    arguments: [("rollback", "a new task ended early"), ("pause", "is paused, and never ends")])
+    arguments: [("rollback", "fails and is rolled back"), ("pause", "is paused, and never ends")])
   func endedUpdate(action: String, expected: String) throws {
     let report = try run(
       """
