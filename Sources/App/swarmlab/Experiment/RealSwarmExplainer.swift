@@ -34,7 +34,8 @@ enum RealSwarmExplainer {
       node == manager ? get(path) : nil
     }
     let explanation = Explanation(of: subject, in: evidence) {
-      (try? SwarmReader(engine).read(includingConfigs: false)).flatMap(restore)
+      // The copy needs the previous specs to try a rollback.
+      (try? SwarmReader(engine).read(includingConfigs: false, staysInMemory: true)).flatMap(restore)
     }
     return .explanation(explanation.json)
   }
