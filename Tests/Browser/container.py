@@ -208,8 +208,9 @@ class Container(desk_test.Desk):
         self.sh(re.search(r"(?m)^docker run .*", readme)[0].replace("swarmlab:/data", "readme:/data"))
         self.addCleanup(self.sh, "docker rm -f lab")
         self.printed("lab", "Dashboard")
-        section = readme.partition("## Learn")[2].partition("## Teach")[0].replace("./swarmlab", "swarmlab")
-        serve, fail, lesson = (re.findall(r"(?m)^\$ (.*)", block) for block in section.split("```console")[1:])
+        section = readme.partition("Start a service")[2].replace("./swarmlab", "swarmlab")
+        blocks = (re.findall(r"(?m)^\$ (.*)", block) for block in section.split("```console")[1:])
+        serve, fail, tutorial, lesson, experiment = blocks
 
         def inside(lines):
             (self.folder / "typed").write_text("\n".join(lines))
@@ -222,6 +223,15 @@ class Container(desk_test.Desk):
         self.assertEqual(self.printed("lab", r"Dashboard: +(\S+)", 2), link)
         self.assertEqual(ask(link + "chaos", {"words": ["kill", "worker1"]})[0], 200)
         self.assertIn("OpenSSH", inside([lesson[-1], "ssh -V 2>&1"]))
+        self.assertIn(" 0 failed", inside(tutorial))
+        self.assertIn("Holds: ", inside(experiment))
+
+    def test_ssh_starts_for_a_user_that_the_image_lacks(self):
+        as_stranger = "id() { echo 4321; }; "
+        self.sh(as_stranger + documented('echo "me:'))
+        start = documented("docker run -u").replace("~/.ssh", '"$PWD"').partition(" capture")[0]
+        only_ssh = start.removesuffix("swarmlab") + "--entrypoint ssh swarmlab -F none -G manager1"
+        self.assertIn("user me\n", self.sh(as_stranger + only_ssh))
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Takes the pictures of the README: `make screenshots`."""
+"""Takes the pictures of the README and the manual, with the commands that stand beside them: `make screenshots`."""
 
 import io
 import os
@@ -74,8 +74,7 @@ class Screenshots(ExperimentStage, NetworkStage):
         save_animation(frames, ROOT / "docs/pictures/failover.gif")
 
     def test_experiment(self):
-        faults = ["power-cut leader", "power-cut node-of(s_db.1)", "drain node-of(s_api.1)", "kill-task s_db"]
-        self.open_report("--seeds", "30", "--max-outage", "30s", *(f"--fault={fault}" for fault in faults))
+        self.open_report("--fault", "power-cut leader", "--expect", "new leader within 30s")
         self.shoot("experiment")
 
     def test_heartbeat(self):
