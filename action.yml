@@ -3,10 +3,13 @@ description: Tests a Docker stack against faults on simulated swarms, and fails 
 
 inputs:
   stack:
-    description: The stack files, one on each line.
-    default: stack.yml
+    description: The stack files, one on each line. Without this and `experiment`, it is stack.yml.
+    default: ""
+  experiment:
+    description: The experiment file that has the swarm's stacks, nodes, labels and variables.
+    default: ""
   against:
-    description: The git revision to compare with. By default, that is a pull request's base, or the commit before a push.
+    description: The git revision to compare with. By default, a branch is compared with its merge base, and the default branch with the tag `deployed` or else the commit before the push.
     default: ""
   baseline:
     description: A file that `swarmlab experiment --write-baseline` wrote, in place of a revision. A `baseline.yml` is found by itself.
@@ -25,6 +28,8 @@ runs:
       shell: bash
       env:
         STACK: ${{ inputs.stack }}
+        EXPERIMENT: ${{ inputs.experiment }}
+        DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
         AGAINST: ${{ inputs.against }}
         EVENT_BASE: ${{ github.event.pull_request.base.sha || github.event.merge_group.base_sha || github.event.before }}
         BASELINE: ${{ inputs.baseline }}

@@ -32,25 +32,28 @@ struct SwarmlabCommand: ParsableCommand {
     ],
     groupedSubcommands: [
       CommandGroup(
-        name: "Learn",
+        name: "Swarm",
         subcommands: [
           LabUpCommand.self, StopLabCommand.self, LabDownCommand.self, ListLabsCommand.self, LabStatusCommand.self,
           ListPortsCommand.self, BuiltInDockerCommand.self, NodeExecCommand.self, ShellEnvCommand.self,
-          OpenShellCommand.self, CreateNodeContextCommand.self, ChaosCommandGroup.self, LoadTestCommand.self,
-          ClockCommand.self, VirtualTimeWaitCommand.self, DashboardCommand.self,
+          OpenShellCommand.self, CreateNodeContextCommand.self, DashboardCommand.self,
+        ]),
+      CommandGroup(name: "Tutorial", subcommands: [LabFilesCommand.self]),
+      CommandGroup(
+        name: "Failover",
+        subcommands: [
+          ChaosCommandGroup.self, LoadTestCommand.self, ClockCommand.self, VirtualTimeWaitCommand.self,
+          RunExperimentCommand.self,
         ]),
       CommandGroup(
         name: "Teach",
         subcommands: [
-          LabFilesCommand.self, ClassroomCommand.self, SaveLabCommand.self, ForkLabCommand.self, DiffLabsCommand.self,
+          ClassroomCommand.self, SaveLabCommand.self, ForkLabCommand.self, DiffLabsCommand.self,
           HistoryReportCommand.self,
         ]),
       CommandGroup(
         name: "Check your own swarm",
-        subcommands: [
-          ExplainCommand.self, PlanCommand.self, RunExperimentCommand.self, CaptureSwarmCommand.self,
-          ImagesCommand.self,
-        ]),
+        subcommands: [ExplainCommand.self, PlanCommand.self, CaptureSwarmCommand.self, ImagesCommand.self]),
       CommandGroup(
         name: "Other",
         subcommands: [
@@ -135,6 +138,7 @@ struct SwarmlabCommand: ParsableCommand {
       CommandLineIO.writeError(examples)
       throw (error as? LabError).map { ExitCode($0.exitCode) } ?? exitCode(for: error)
     }
+    OnlyLab.select(for: &command)
     guard let verb = command as? any ClusterControlSubcommand else { return try command.run() }
     try ControlCommandRunner(subcommand: verb).run()
   }

@@ -89,8 +89,16 @@ public struct Explanation {
   /// Returns the causes of the named service's, task's or node's state, without requests and without testing any remedy.
   package static func causes(of name: String, in simulation: Simulation) -> [Cause] {
     guard let (examiner, subject) = try? findSubject(name, in: simulation) else { return [] }
-    return examiner.diagnose { _ in false }.findings(about: subject).filter(\.isOpen).flatMap(\.withEffects).map(
-      \.cause)
+    return examiner.diagnose { _ in false }.findings(about: subject).filter(\.isOpen).flatMap(\.withEffects).map {
+      finding in
+      // A cause has no quotes, and that of an exit refers to the log.
+      guard finding.cause.kind == .nonZeroExit, let line = finding.quotes.first?.lines.last else {
+        return finding.cause
+      }
+      var cause = finding.cause
+      cause.evidence += " The last one is: \(line)"
+      return cause
+    }
   }
 
   /// Finds a subject in any of a lab's swarms.

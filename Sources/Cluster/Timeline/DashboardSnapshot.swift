@@ -1,7 +1,7 @@
 import EngineTypes
 import SimBase
 
-/// The dashboard's state at one instant: JSON rows by kind and name. docs/reference/feed.md lists their fields.
+/// The dashboard's state at one instant: JSON rows by kind and name. docs/internals/feed.md lists their fields.
 struct DashboardSnapshot: Sendable {
   /// The kind of object that a row describes.
   enum RowKind: String, Sendable, Comparable {

@@ -177,6 +177,12 @@ extension Engine {
     let curl = persona.isImageOfCurl ? persona.release ?? "8.21.0" : NetTool.defaultCurlVersion
     let tool = NetTool.makeProgram(for: command.arguments, flavor: flavor, isTerminal: hasTerminal, curlVersion: curl)
     guard let machine = server ?? tool ?? config.commands.program(command, hasTerminal) else { return nil }
+    // A health check often discards the message that shows a gap of the lab.
+    if case .probe = owner, let text = NetTool.usageError(of: machine),
+      let gap = MissingFeatureDetector.firstMissingFeatureLine(in: Array(text.utf8), includingMissingFiles: false)
+    {
+      recordUnrunnableCommand(reason: gap, of: owner)
+    }
     if let port = machine.openPort,
       listeningPorts(of: containerNumber).contains(ContainerPort(port.number, port.transport))
     {

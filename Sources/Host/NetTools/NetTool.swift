@@ -56,6 +56,13 @@ public enum NetTool {
   }
 }
 
+extension NetTool {
+  /// Returns the message of a program from `makeProgram` that refuses its arguments; nil for any other.
+  public static func usageError(of program: any SimulatedNetworkProgram) -> String? {
+    (program as? UsageErrorProgram)?.refusal.text
+  }
+}
+
 /// The message and exit code of a tool that exits at startup, usually because of invalid arguments.
 struct ToolUsageError: Error {
   /// The message, of one or more lines, without a final newline.

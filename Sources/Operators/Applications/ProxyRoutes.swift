@@ -22,6 +22,8 @@ package struct ProxyRoutes: Sendable {
     package var signIn: (service: String, host: String)?
     /// The Traefik router whose labels define the route.
     var router: String?
+    /// Why Traefik disables that router; nil if nothing shows that it does.
+    package var mistake: TraefikRouterMistake?
   }
 
   package private(set) var routes: [Route] = []
@@ -55,6 +57,8 @@ package struct ProxyRoutes: Sendable {
       for var route in proxy.isTraefik ? Self.traefikRoutes(of: backend) + onContainers : [] {
         let host = hasSignIn ? config?.signInHost(ofTraefikRouter: route.router ?? "", labels: labels) : nil
         route.signIn = Self.signIn(at: host, among: reachable)
+        let own = backend.labels.map { ($0.key, $0.value) }
+        route.mistake = config?.mistake(inTraefikRouter: route.router ?? "", own: own, labels: labels)
         routes.append(route)
       }
       if proxy.service.sharesNetwork(with: backend) {
@@ -96,7 +100,7 @@ package struct ProxyRoutes: Sendable {
   }
 
   private static func routes(in labels: Labels, to service: StackService) -> [Route] {
-    TraefikRouter.all(in: labels).map {
+    TraefikRouter.all(in: labels).filter { !$0.isInternal }.map {
       Route(host: $0.host, path: $0.path, backend: service.name, evidence: "the label \($0.label)", router: $0.name)
     }
   }

@@ -148,10 +148,12 @@ package enum ExperimentError: Error, Sendable, Equatable {
   /// An input file or command-line flag is invalid.
   case badInput(String)
   case cannotTell(String)
+  case noStart(StartFailure)
 
   package var reason: String {
     switch self {
     case .badInput(let reason), .cannotTell(let reason): reason
+    case .noStart(let failure): failure.reason
     }
   }
 }

@@ -93,7 +93,7 @@ package struct StackService: Sendable {
   package var namedHosts: [(variable: String, host: String)] { container.calledAddresses.map { ($0, $1.host) } }
   /// The labels of the service, as opposed to those of its containers.
   package var labels: [(key: String, value: String)] { spec.annotations.labels.map { ($0.key, $0.value) } }
-  var containerLabels: [(key: String, value: String)] { container.labels.map { ($0.key, $0.value) } }
+  package var containerLabels: [(key: String, value: String)] { container.labels.map { ($0.key, $0.value) } }
 
   var disablesHealthCheck: Bool { container.healthcheck?.test.first == "NONE" }
 

@@ -49,9 +49,11 @@ package struct ExperimentRunOptions: ParsableArguments {
   /// The options from which another process makes the same plans.
   package var planningArguments: [String] { options.arguments + gate.arguments }
 
-  package func makePlans(reading input: ExperimentInputReader) throws(ExperimentError) -> [ExperimentPlan] {
+  package func makePlans(reading input: ExperimentInputReader, simulate: PlanSimulator) throws(ExperimentError)
+    -> [ExperimentPlan]
+  {
     let plans = try options.makePlans(reading: input)
-    return gate.isSet ? [try Gate(gate, for: plans, reading: input).plan] : plans
+    return gate.isSet ? [try Gate(gate, for: plans, reading: input, simulate: simulate).plan] : plans
   }
 
   /// Plans the experiment, runs it by calling `run`, and writes its reports. Returns the exit code.
@@ -74,7 +76,7 @@ package struct ExperimentRunOptions: ParsableArguments {
         Array(try plans[0].applicationDescriptionYAML(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
       return 0
     }
-    let judge = gate.isSet ? try Gate(gate, for: plans, reading: input) : nil
+    let judge = gate.isSet ? try Gate(gate, for: plans, reading: input, simulate: simulate) : nil
     if let judge { plans = [judge.plan] }
     let results = try run(plans, seedList(for: plans, defaultCount: isReal ? 1 : options.pairs ? 3 : 10))
     let opening = openCommand.map(HiddenVariables(of: plans).shellWords)
@@ -184,7 +186,8 @@ package struct ExperimentRunOptions: ParsableArguments {
   }
 
   private func write(_ report: ExperimentReport, in host: any CLIHost) throws {
-    try reports.write(report, defaultFormat: host.isTerminal(.output) || options.pairs ? .summary : .table, in: host)
+    let isBrief = host.isTerminal(.output) || options.pairs || gate.compares
+    try reports.write(report, defaultFormat: isBrief ? .summary : .table, in: host)
   }
 }
 

@@ -69,6 +69,7 @@ final class ScenarioQueue: Sendable {
         simulation: backend.simulation, steady: steady)
     } catch let error as ExperimentError {
       result = ScenarioResult(seed: seed, undecided: error.reason)
+      if case .noStart(let failure) = error { result.startFailure = failure }
     } catch {
       result = ScenarioResult(seed: seed, undecided: "the swarm could not be formed: \(error)")
     }

@@ -18,8 +18,8 @@ package struct TLSError: Error, Equatable {
 
   /// The error when OpenSSL is not installed.
   static let noLibrary = TLSError(
-    reason: "TLS needs OpenSSL 1.1.1, 3 or 4 (libssl), and this machine has none: install it, or use port 2375, which "
-      + "speaks plain HTTP")
+    reason: "TLS needs OpenSSL 1.1.1, 3 or 4 (libssl), and this machine has none: install it, on a Mac with "
+      + "`brew install openssl@3`. On Linux, port 2375 speaks plain HTTP")
 
   /// The names of TLS alerts, by alert number. Source: Go `crypto/tls/alert.go`.
   static let alerts: [Int: String] = [

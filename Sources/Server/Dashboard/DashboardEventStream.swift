@@ -5,7 +5,7 @@ import NIOCore
 import SimBase
 import Timeline
 
-/// Streams a lab's changes to dashboard viewers as server-sent events (docs/reference/feed.md).
+/// Streams a lab's changes to dashboard viewers as server-sent events (docs/internals/feed.md).
 ///
 /// The first viewer starts timeline recording and the last one stops it, so an unwatched lab has no overhead.
 final class DashboardEventStream {

@@ -7,7 +7,7 @@ import NIOPosix
 import OSSupport
 import SimBase
 
-/// Serves a lab's dashboard; docs/reference/feed.md has the routes. The dashboard belongs to no node, so it survives
+/// Serves a lab's dashboard; docs/internals/feed.md has the routes. The dashboard belongs to no node, so it survives
 /// node failures.
 ///
 /// A request must pass `CrossSiteRequestFilter`, contain the secret key, and not come from another origin. Pages that

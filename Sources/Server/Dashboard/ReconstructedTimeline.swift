@@ -7,7 +7,7 @@ import World
 
 /// A lab's timeline, reconstructed by replaying its journal with a recorder attached.
 public struct ReconstructedTimeline {
-  /// The document that docs/reference/feed.md describes, escaped for embedding in HTML.
+  /// The document that docs/internals/feed.md describes, escaped for embedding in HTML.
   public let json: [UInt8]
   /// Notices about the parts of the history that are missing or inexact.
   public let remarks: [String]

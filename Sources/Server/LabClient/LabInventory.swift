@@ -33,7 +33,7 @@ package struct LabInventory {
   private var specs: [String: [String: SwarmObjectSpec]] = [:]
 
   /// Builds the inventory from the specs of the swarm's objects and from `scene`, the dashboard's snapshot of the lab.
-  /// docs/reference/feed.md describes the snapshot.
+  /// docs/internals/feed.md describes the snapshot.
   package init(scene: JSON, objects: [JSON]) {
     func rowsSortedByCreationTime(ofKind kind: String) -> [(id: String, row: JSON)] {
       let all = (scene["rows"][kind].fields ?? []).map { (id: $0.key, row: $0.value) }

@@ -8,6 +8,8 @@ package struct TraefikRouter: Sendable {
   /// The key of the label that holds the rule.
   package let label: String
   package let rule: String
+  /// Whether Traefik answers by itself, as for `api@internal`, and sends nothing to the service with the labels.
+  package let isInternal: Bool
 
   private static let keyStart: String = "traefik.http.routers."
   private static let keyEnd: String = ".rule"
@@ -15,7 +17,11 @@ package struct TraefikRouter: Sendable {
   package static func all(in labels: Labels) -> [TraefikRouter] {
     if labels["traefik.enable"]?.lowercased() == "false" { return [] }
     let rules = labels.filter { $0.key.lowercased().hasPrefix(keyStart) && $0.key.lowercased().hasSuffix(keyEnd) }
-    return rules.map { TraefikRouter(label: $0.key, rule: $0.value) }
+    return rules.map { key, rule in
+      let serviceKey = key.dropLast(keyEnd.count).lowercased() + ".service"
+      let isInternal = labels.contains { $0.key.lowercased() == serviceKey && $0.value.hasSuffix("@internal") }
+      return TraefikRouter(label: key, rule: rule, isInternal: isInternal)
+    }
   }
 
   /// Returns the labels that tell Traefik on which port the service listens.

@@ -19,7 +19,7 @@ import Testing
         gate --against HEAD~1; said 'deploy/s.yml is new'
         gate --against HEAD; said '1 scenario'
         echo two >site; gate --against HEAD; git status --short
-        commit "$(said 'Swarmlab-Accept: refused')"; gate --against HEAD~1
+        commit "$(said 'Swarmlab-Accept: refused:s_site')"; gate --against HEAD~1
         gate --against absent; said 'does not know'
         git clone -q --depth 1 "file://$PWD" ../shallow; cd ../shallow; gate --against HEAD~1; said 'shallow clone'
         """)
@@ -27,6 +27,73 @@ import Testing
       result.lines == [
         "0", "deploy/s.yml is new", "0", "1 scenario", "1", " M site", "0", "64", "does not know", "64",
         "shallow clone",
+      ])
+  }
+
+  /// Each script leaves a work tree in which the config has changed since the revision, which Docker refuses.
+  @Test(arguments: [
+    "git mv deploy other; ln -s other deploy; echo two >site; gate --against HEAD",
+    "git mv deploy/s.yml deploy/old.yml; commit old; mv deploy/old.yml deploy/s.yml; echo two >site; gate --against HEAD",
+    "git mv deploy/s.yml deploy/old.yml; commit old; git mv deploy/old.yml deploy/s.yml; echo two >site; gate --against HEAD",
+    "echo two >site; mkdir ../elsewhere; cd ../elsewhere; ln -s ../repo/deploy deploy; gate --against HEAD",
+    "echo two >site; export GIT_DIR=$PWD/.git GIT_INDEX_FILE=.git/index; gate --against HEAD",
+    "cp deploy/s.yml ../good; printf '\\t-' >>deploy/s.yml; commit broken; cp ../good deploy/s.yml; echo two >site; gate --against HEAD",
+    """
+    mkdir ../outer; cd ../outer; git init -q; git -c protocol.file.allow=always submodule -q add ../repo inner
+    ln -s inner/deploy deploy; commit outer; (cd inner; echo two >site; commit two); commit next; gate --against HEAD~1
+    """,
+  ])
+  func thePreviousVersionIsFoundWhereverGitHasIt(script: String) throws {
+    #expect(try Command().script(Self.prelude + script + "; said refused:s_site").lines == ["1", "refused:s_site"])
+  }
+
+  @Test func aBranchIsComparedAtItsMergeBaseAndATagAsItIs() throws {
+    let result = try Command().script(
+      Self.prelude + """
+        git checkout -q -b trunk; echo two >site; commit two; git tag moved; git checkout -q HEAD~1
+        gate --against trunk; said 'merge base'; gate --against moved
+        git config core.autocrlf true; gate --against HEAD
+        """)
+    #expect(result.lines == ["0", "merge base", "1", "0"])
+  }
+
+  @Test func aPreviousVersionThatCannotBeReadIsNoPass() throws {
+    let result = try Command().script(
+      Self.prelude + """
+        cp deploy/s.yml ../good; echo 'services: {web: {image: "${IMAGE}"}}' >deploy/s.yml; commit variable
+        cp ../good deploy/s.yml; gate --against HEAD; said 'may need IMAGE'
+        gate --against HEAD --accept not-compared
+        """)
+    #expect(result.lines == ["2", "may need IMAGE", "0"])
+  }
+
+  @Test(arguments: [
+    "healthcheck: {test: 'false', interval: 1s}", "command: [sh, -c, 'exit 3']",
+    "deploy: {resources: {reservations: {cpus: '999'}}}",
+  ])
+  func aServiceThatFailsInBothVersionsHidesNothing(setting: String) throws {
+    let result = try Command().script(
+      Self.prelude + """
+        printf '%s\\n' 'services:' '  web: {image: nginx, ports: [80:80]}' "  odd: {image: nginx, \(setting)}" >deploy/s.yml
+        gate --against HEAD; commit odd; gate --against HEAD; said 'plain stand-in'
+        sed 's/80:80/81:80/' deploy/s.yml >../new; cp ../new deploy/s.yml; gate --against HEAD; said entry-point:s_web
+        """)
+    #expect(result.lines == ["1", "0", "plain stand-in", "1", "entry-point:s_web"])
+  }
+
+  @Test func theFirstRunPrintsTheSwarmsFactsInAShortPass() throws {
+    let result = try Command().script(
+      Self.prelude + """
+        echo 'services: {web: {image: "nginx:$TAG", deploy: {placement: {constraints: [node.labels.web == yes]}}}}' >s.yml
+        commit second; echo "x-note: ''" >>s.yml
+        swarmlab experiment -c s.yml -e TAG=1.27 --seeds 1 --against HEAD >../out; test "$(wc -l <../out)" -le 10
+        sed -n 's/^  //p' ../out | tee swarm.yml
+        swarmlab experiment swarm.yml --seeds 1 --against HEAD | grep -c -i guess || true
+        """)
+    #expect(
+      result.lines == [
+        "stacks: {s: [s.yml]}", "cluster: {managers: 3, workers: 3, labels: {worker3: [web=yes]}}",
+        #"env: {TAG: "1.27"}"#, "0",
       ])
   }
 

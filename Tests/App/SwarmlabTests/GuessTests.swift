@@ -127,10 +127,12 @@ import Testing
       swarmlab up --name five --workers 1 >&2; swarmlab completion bash >script
       offer() { bash -c '. ./script; COMP_WORDS=(swarmlab "$@"); COMP_CWORD=$#; _swarmlab; echo "${COMPREPLY[@]}"' - "$@"; }
       offer chaos slow-; offer chaos --name five kill w; offer down --name ''; offer up --lab 101; offer up --man
+      swarmlab docker --name five service create -d --name web nginx >&2
+      offer chaos --name five kill-task w; offer experiment --format m
       swarmlab down --name five >&2
       """
     ).lines
-    #expect(found == ["slow-link slow-disk", "worker1 workers", "five", "101", "--managers"])
+    #expect(found == ["slow-link slow-disk", "worker1 workers", "five", "101", "--managers", "web web.1", "markdown"])
   }
 
   @Test("the short help fits a terminal, and a long one ends with its examples") func help() throws {

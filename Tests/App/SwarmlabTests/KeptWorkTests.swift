@@ -79,6 +79,20 @@ import Testing
     #expect(lines == ["Delete lab lab", "lab other", "Delete lab lab", "other"])
   }
 
+  @Test(.enabled(if: Command.has("python3"))) func aTerminalTakesTheOnlyLabUnlessThatDeletesSomething() throws {
+    let lines = try Command().script(
+      """
+      swarmlab up --name demo --workers 0 >&2; trap 'swarmlab down --name demo >&2' EXIT
+      typed() { python3 -c 'import pty, sys; pty.spawn(["swarmlab"] + sys.argv[1:])' "$@" </dev/null; }
+      for words in status 'docker node ls' 'clock advance 1s' 'clock rewind 1s' down; do
+        typed $words | grep -c 'using demo' || true
+      done
+      swarmlab status >&2 || echo refused; ls labs
+      """
+    ).lines
+    #expect(lines == ["1", "1", "1", "0", "0", "refused", "demo"])
+  }
+
   @Test func shellsThatStartTogetherOrInsideEachOtherKeepTheirPrograms() throws {
     let lines = try Command().script(
       """

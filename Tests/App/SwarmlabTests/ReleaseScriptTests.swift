@@ -38,6 +38,26 @@ import Testing
     #expect(result.lines.dropFirst() == ["v" + result.lines[0], "--against=a1b2"])
   }
 
+  @Test func theActionFindsThePreviousVersionOfEachKindOfPush() throws {
+    let result = try Command().script(
+      """
+      mkdir mocks; printf '#!/bin/sh\\necho "${4#--against=}"\\n' >mocks/swarmlab; chmod +x mocks/swarmlab; PATH=$PWD/mocks:$PATH
+      export ARGUMENTS= REPORTS=../out GITHUB_STEP_SUMMARY=../summary.md DEFAULT_BRANCH=main
+      export GITHUB_EVENT_NAME=push GITHUB_BASE_REF= GITHUB_REF_TYPE=branch
+      commit() { git -c user.name=Test -c user.email=test@example.com commit -q --allow-empty "$@"; }
+      act() { GITHUB_REF_NAME=$1 EVENT_BASE=$2 sh '\(scripts)/action'; }
+      git init -q -b main origin; cd origin; commit -m first
+      git cat-file -t "$(act main 0000)"
+      commit -m second; old=$(git rev-parse HEAD); commit --amend -m amended
+      git clone -q --no-local . ../job; cd ../job
+      act feature 0000
+      test "$(act main "$old")" = "$old" && git cat-file -t "$old"
+      act main 1111111111111111111111111111111111111111
+      git tag deployed HEAD~1; act main "$old"
+      """)
+    #expect(result.lines == ["tree", "origin/main", "commit", "HEAD~1", "deployed"])
+  }
+
   @Test func nothingIsPublishedUntilBothArchitecturesAreThere() throws {
     let result = try Command().script(
       """

@@ -127,7 +127,7 @@ import Testing
     #expect(report.comparison?.improvements == ["s_web no longer shows always-public-port."])
   }
 
-  @Test("a baseline of each format opens whole, also with Windows line ends and a byte-order mark", arguments: [1, 2])
+  @Test("a baseline of each format opens whole, also with Windows line ends and a byte-order mark", arguments: 1...3)
   func opensSample(format: Int) throws {
     let path =
       URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/../../Data/Baselines/format-\(format).yml"
@@ -139,7 +139,7 @@ import Testing
   @Test(
     "a wrong, cut or newer file is refused",
     arguments: [
-      (stack, "not a baseline"), ("baseline: 3", "newer swarmlab"), ("baseline: 2\nstacks:\n  s: {", "truncated"),
+      (stack, "not a baseline"), ("baseline: 4", "newer swarmlab"), ("baseline: 2\nstacks:\n  s: {", "truncated"),
       ("baseline: 1\naccepted: [{weakness: pined}]", "Did you mean pinned?"),
       ("baseline: 2\n<<<<<<< HEAD\n=======\n>>>>>>> other", "b.yml:2: it has a merge conflict"),
       ("baseline: 1", "not whole"),

@@ -66,9 +66,9 @@ import Testing
         reading: ExperimentInputReader(restored.files, otherwise: TestExperiment.reader(of: new))),
     ]
     let report = Self.run(pairs[0].new)
-    let results = try zip(pairs, [nil, baseline.interface]).map {
+    let results = try zip(pairs, [nil, baseline]).map {
       try VersionComparison(
-        of: report, pair: $0, stored: $1, isUntracked: { _ in false }, simulate: TestExperiment.simulate
+        of: report, pair: $0, baseline: $1, isUntracked: { _ in false }, simulate: TestExperiment.simulate
       ).result
     }
     #expect(results[0].regressions.map(\.key) == results[1].regressions.map(\.key))
@@ -95,9 +95,9 @@ import Testing
   }
 
   @Test(arguments: [
-    ("title = one", "title = two", "refused", "only updates to Labels are allowed (stack.yml:19)"),
-    ("file: conf/", "file: cnof/", "refused", "no such file or directory (stack.yml:19)"),
-    ("replicas: 2", "mode: global", "refused", "service mode change is not allowed"),
+    ("title = one", "title = two", "refused:s_site", "only updates to Labels are allowed (stack.yml:19)"),
+    ("file: conf/", "file: cnof/", "refused:s_site", "no such file or directory (stack.yml:19)"),
+    ("replicas: 2", "mode: global", "refused:s_web", "service mode change is not allowed"),
     ("/srv/shop/", "/srv/shop2/", "data-lost:s_db", "stack.yml:14"),
     ("== fast", "== large", "data-lost:s_db", "without its data"),
     ("labels.disk", "labels.dsik", "constraint:s_db", "Did you mean"),
@@ -120,12 +120,95 @@ import Testing
     #expect(result.acceptedRegressions.count == 1)
   }
 
+  @Test func eachRefusalHasItsOwnKeyAndHidesNoOtherHarm() throws {
+    let edits = [("one", "two"), ("replicas: 2", "mode: global"), ("/srv/shop/", "/srv/shop2/")]
+    let edited = Self.shop.mapValues { edits.reduce($0) { $0.replacing($1.0, with: $1.1) } }
+    var result = try compare(edited, with: Self.shop, Self.crashes)
+    #expect(result.regressions.map(\.key) == ["refused:s_site", "refused:s_web", "data-lost:s_db"])
+    result.accept(["refused:s_site"])
+    #expect(result.regressions.map(\.key) == ["refused:s_web", "data-lost:s_db"])
+    result.accept(["refused"])
+    #expect(result.regressions.map(\.key) == ["data-lost:s_db"])
+  }
+
+  @Test func aNewConfigNeedsItsFile() throws {
+    let result = try edit("configs: {site:", "configs: {more: {file: absent.ini}, site:")
+    #expect(result.regressions.map(\.key) == ["refused:s_more"])
+  }
+
+  @Test(arguments: [
+    ("${TOKNE}", ["variable:TOKNE"], false), ("${TOKEN}-2", [], false), ("${TOKEN}${SUFFIX}-2", [], true),
+  ])
+  func aVariableThatIsNotSetFailsOnlyInPlaceOfOneThatIs(new: String, keys: [String], isNamed: Bool) throws {
+    let stack = "services: {web: {image: shop/web, environment: {LOG_LEVEL: '${TOKEN}'}}}"
+    let arguments = Self.nodes + ["--fault", "kill-task s_web", "-e", "TOKEN=debug"]
+    let result = try edit("${TOKEN}", new, in: ["stack.yml": stack], arguments)
+    #expect(result.regressions.map(\.key) == keys)
+    #expect(result.unknowns.contains { $0.includes("SUFFIX") } == isNamed)
+  }
+
+  @Test func aHiddenCommandThatNowEndsFailsItsBaselineToo() throws {
+    let stack = """
+      services:
+        web: {image: nginx}
+        jobs: {image: alpine, command: [sh, -c, "while true; do sleep 9; done"], deploy: {restart_policy: {condition: on-failure}}}
+      """
+    let arguments = Self.nodes + ["--fault", "kill-task s_web"]
+    let result = try edit("while true; do sleep 9; done", "echo finished", in: ["stack.yml": stack], arguments)
+    #expect(result.regressions.map(\.key) == ["service-down:s_jobs"])
+  }
+
+  @Test(arguments: [
+    "ports: ['127.0.0.1:80:80']", "logging: {driver: loki}", "environment: {A: '${UNSET}', PRICE: $$5}",
+    "deploy: {placement: {constraints: [Node.Labels.Tier == web]}}", "env_file: [.env/production]",
+    "healthcheck: {test: 'wget -Y off -q -O - http://localhost >/dev/null 2>&1'}",
+  ])
+  func aStackPassesItsOwnBaseline(setting: String) throws {
+    let files = ["stack.yml": "services:\n  web:\n    image: shop/web\n    \(setting)"]
+    let result = try compare(files, with: files, Self.nodes + ["--fault", "kill-task s_web"])
+    #expect((result.regressions + result.doubts).map(\.text) == [])
+  }
+
+  @Test(arguments: [
+    ("=front@swarm", "=gzip", "no middleware gzip"), ("=front@swarm", "=front@docker", "no middleware front@docker"),
+    ("`a.test`)", "`a.test`) &!Path(`/b`)", "cannot parse"),
+    ("entrypoints=web", "entrypoints=www", "no entry point www"),
+    ("=shop_front", "=shp_front", "no longer answers"),
+  ])
+  func aBrokenRouteOfAStackThatItsLabelsNameFailsWithItsCause(old: String, new: String, words: String) throws {
+    let stack = """
+      services:
+        proxy:
+          image: traefik:v3.6
+          command: [--providers.swarm, "--entrypoints.web.address=:80"]
+          ports: ["80:80"]
+          networks: [front]
+          volumes: ["/var/run/docker.sock:/var/run/docker.sock"]
+        web:
+          image: shop/web
+          networks: [back, front]
+          deploy:
+            labels:
+              - traefik.swarm.network=shop_front
+              - traefik.http.routers.web.rule=Host(`a.test`)
+              - traefik.http.routers.web.entrypoints=web
+              - traefik.http.routers.web.middlewares=front@swarm
+              - traefik.http.middlewares.front.compress=true
+              - traefik.http.services.web.loadbalancer.server.port=80
+      networks: {back: {}, front: {}}
+      """
+    let arguments = ["--managers", "1", "--workers", "0", "--fault", "kill-task s_web"]
+    let result = try edit(old, new, in: ["stack.yml": stack], arguments)
+    #expect(result.regressions.map(\.key) == ["entry-point:s_web"])
+    #expect(result.regressions.first?.text.includes(words) == true, "\(result.regressions.map(\.text))")
+  }
+
   @Test func pinningAStoreIsATradeAndUnpinningItFails() throws {
     let loose = Self.shop.mapValues { $0.replacing("node.labels.disk == fast", with: "node.role == worker") }
     let fault = Self.nodes + ["--fault", "power-cut node-of(s_db.1)"]
     let pinned = try compare(Self.shop, with: loose, fault)
     #expect(pinned.regressions.map(\.text) == [])
-    #expect(pinned.trades.first?.includes("Before, s_db came back without its data") == true)
+    #expect(pinned.trades.first?.includes("no longer holds: s_db came back without its data") == true)
     #expect(try compare(loose, with: Self.shop, fault).regressions.map(\.key) == ["data-lost:s_db"])
   }
 

@@ -36,7 +36,7 @@ import Testing
     }
     try #require(report.startFailure == nil)
     return try VersionComparison(
-      of: report, pair: pair, stored: nil, isUntracked: { _ in false }, simulate: TestExperiment.simulate
+      of: report, pair: pair, baseline: nil, isUntracked: { _ in false }, simulate: TestExperiment.simulate
     ).result
   }
 

@@ -87,6 +87,7 @@ struct BuiltInDockerCommand: ParsableCommand {
       try login.connect()
       return login.folder.sockets.dockerHost(forNode: login.node)
     }
+    let name = name ?? OnlyLab.name
     if name == nil { LabOfDocker.warnIfNotStandard() }
     let own = name == nil ? CommandLineIO.environmentVariable("SWARMLAB_LAB") : nil
     let lab = name ?? LabNameRules.standard

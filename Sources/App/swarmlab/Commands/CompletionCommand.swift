@@ -32,7 +32,12 @@ struct CompletionCommand: ParsableCommand {
       _swarmlab() {
         compadd -- $("$words[1]" \(ShellCompletion.verb) "${(@)words[2,CURRENT]}" 2>/dev/null) || _files
       }
-      if [[ $funcstack[1] == _swarmlab ]]; then _swarmlab; else compdef _swarmlab swarmlab; fi
+      if [[ $funcstack[1] == _swarmlab ]]; then
+        _swarmlab
+      else
+        (( $+functions[compdef] )) || { autoload -Uz compinit && compinit -i; }
+        compdef _swarmlab swarmlab
+      fi
       """
     case .fish:
       """

@@ -43,7 +43,7 @@ extension LabFilesCommand {
         try real.cleanUpLastRun()
         throw code
       }
-      let folder = try LessonLabNameOption.labFolder(lab.name)
+      let folder = try LessonLabNameOption.labFolder(lab.name ?? OnlyLab.name)
       if folder.hasInterruptedSetup {
         throw LabError.undecided(
           "the lab's set-up was interrupted. `\(CommandLineIO.program) up --name \(folder.name)` makes it again.")
@@ -113,7 +113,7 @@ extension LabFilesCommand {
       false
 
     func run() throws {
-      let folder = try LessonLabNameOption.labFolder(lab.name)
+      let folder = try LessonLabNameOption.labFolder(lab.name ?? OnlyLab.name)
       let lesson = try LessonLabNameOption.loadLesson(nil, of: folder)
       let session = try LiveLabSession(folder, lesson: lesson)
       if giveUp { try session.endChallenge(as: .gaveUp) }

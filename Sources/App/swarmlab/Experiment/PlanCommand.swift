@@ -79,7 +79,7 @@ struct PlanCommand: ParsableCommand {
     var dryRun = try DryRun(line, options: options, in: host, reading: input) {
       if let from { return try DryRunSource(file: from, reading: input) }
       if let context { return try DryRunSource(named: "context \(context)", reading: ReadOnlyEngine(context: context)) }
-      let folder = try LabNameOption.parse(["--name=" + (name ?? LabNameRules.standard)]).labFolder()
+      let folder = try LabNameOption.parse(["--name=" + (name ?? OnlyLab.name ?? LabNameRules.standard)]).labFolder()
       let other = OtherDockerTarget(than: folder, planning: line)
       var source = try readLab(in: folder, whileDockerUses: other)
       source.notes = other?.notes ?? []

@@ -114,7 +114,8 @@ struct RunExperimentCommand: ParsableCommand {
         command.options.from = name
       }
       if let open {
-        return try ExperimentRunLabCreator(plans: command.makePlans(reading: input), lab: lab)
+        let plans = try command.makePlans(reading: input, simulate: simulateWithoutProgressBar)
+        return try ExperimentRunLabCreator(plans: plans, lab: lab)
           .openScenarioAsLab(
             open, seed: UInt64(command.seed), replays: replay ?? CommandLineIO.isInteractive)
       }

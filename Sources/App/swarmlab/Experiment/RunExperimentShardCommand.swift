@@ -44,7 +44,8 @@ struct RunExperimentShardCommand: ParsableCommand {
     // For slot 0 the template gives the node's ID.
     let slot = CommandLineIO.environmentVariable("SWARMLAB_SLOT").flatMap { Int($0) } ?? 0
     let plans = try ExperimentRunOptions.parse(order.words).makePlans(
-      reading: ExperimentInputReader(order.files))
+      reading: ExperimentInputReader(order.files)
+    ) { ParallelSeedRunner.runSeededPlans($0, jobs: nil) }
     let own = order.seeds.enumerated().filter { $0.offset % order.shards == slot }.map(\.element)
     for (seed, result) in zip(own, ParallelSeedRunner.runPlans(plans, seeds: own, jobs: nil)) {
       // Docker splits longer lines.

@@ -7,24 +7,23 @@ enum HelpText {
   static let overview: String = """
     Simulate a Docker Swarm cluster. A running cluster is called a lab.
 
-    Learn:
+    Start a swarm: swarmlab up --managers 1 --workers 3
       up, stop, down     Start a lab, stop it, or delete it
       ls, status, ports  List the labs, a lab's nodes, or its published ports
       docker, exec       Run docker, or any command on a node
       env, shell         Point your own docker, curl and ssh at a lab
+      dashboard          Watch the lab in a browser
+    Follow a tutorial: swarmlab lab run 000
+      lab                List, run and test tutorials and lessons
+    Test a failover: swarmlab chaos kill worker1
       chaos, load        Inject and heal faults, and count the lost requests
       clock              Pause, advance or rewind time
-      dashboard          Watch the lab in a browser
-    Teach:
-      lab                List, run and test lessons
+      experiment         Test a stack file against failures
+    Teach: swarmlab class up --lab 101
       class              Give each student a swarm, from one link
     Check your own swarm:
       explain            Say what is wrong, and what helps
       plan               Show what a command would do
-      experiment         Test a stack file against failures
-
-    Example:
-      swarmlab up --managers 1 --workers 3 && swarmlab docker node ls
 
     `swarmlab --help` lists every command. `swarmlab help up` describes one.
     """

@@ -1,7 +1,10 @@
 import ArgumentParser
 import ClusterControl
 import EmbeddedFiles
+import Engine
+import EngineTransport
 import EngineTypes
+import ExperimentReports
 import LabClient
 import LabStore
 import OSSupport
@@ -30,6 +33,9 @@ enum ShellCompletion {
   private static func all(after words: [String], wantsFlag: Bool) -> [String] {
     if words.last == "--name" { return labs }
     if words.last == "--lab" { return lessons }
+    if words.last == "--format", ["experiment", "plan"].contains(words.first) {
+      return ReportOptions.Format.allCases.map(\.rawValue)
+    }
     let lab = words.drop { $0 != "--name" }.dropFirst().first
     let path = zip([""] + words, words).filter { $0 != "--name" && !$1.hasPrefix("-") }.map(\.1)
     var command: any ParsableCommand.Type = SwarmlabCommand.self
@@ -43,12 +49,26 @@ enum ShellCompletion {
     let verbs = command.verbs.filter { $0.configuration.shouldDisplay }.map { $0._commandName }
     switch path.first {
     case _ where isFault && operands.isEmpty: return FaultParser.verbs.map(\.word) + verbs
+    case _ where isFault && operands.first.flatMap(ContainerFault.init) != nil: return taskNames(ofLab: lab)
     case _ where isFault: return nodeNames(ofLab: lab) + ["leader", "followers", "managers", "workers", "all"]
     case "exec", "env", "shell", "context", "explain": return operands.isEmpty ? nodeNames(ofLab: lab) + ["leader"] : []
     case "diff": return labs
     case "completion": return CompletionCommand.Shell.allCases.map(\.rawValue)
     case "lab" where ["run", "test", "play", "copy"].contains(command._commandName): return lessons
     default: return operands.isEmpty ? verbs : []
+    }
+  }
+
+  private static func taskNames(ofLab name: String?) -> [String] {
+    guard let folder = try? LabFolderLocator.current().existingLab(named: name ?? LabNameRules.standard),
+      let leader = try? folder.findMachine("leader"),
+      let engine = try? ReadOnlyEngine(host: folder.sockets.dockerHost(forNode: leader)),
+      let reply = try? engine.send(EngineRequest("GET", "/services"), timeout: .seconds(1))
+    else { return [] }
+    return ((try? JSON.parse(reply.body))?.array ?? []).flatMap { service -> [String] in
+      let name = service["Spec"]["Name"].string ?? ""
+      let count = min(service["Spec"]["Mode"]["Replicated"]["Replicas"].int ?? 0, 100)
+      return [name] + (0..<count).map { "\(name).\($0 + 1)" }
     }
   }
 

@@ -104,6 +104,7 @@ package struct ClockCommand: ParsableCommand {
       Instant?
     @Flag(help: "Return to where the lab was before the last rewind.") var undo: Bool = false
 
+    var keepsHistory: Bool { false }
     var command: ControlCommand {
       .clock(.rewind(duration.map { .by($0) } ?? to.map { .to($0) } ?? (undo ? .undo : .lastCommand)))
     }

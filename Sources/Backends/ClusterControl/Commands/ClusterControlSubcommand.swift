@@ -3,7 +3,9 @@ import OSSupport
 
 /// A command that acts on a cluster. It is parsed and printed in the same way in a terminal, a lab file and the dashboard.
 package protocol ClusterControlSubcommand: ParsableCommand {
-  var lab: LabNameOption { get }
+  var lab: LabNameOption { get set }
+  /// False if the command discards a part of what has happened in the lab.
+  var keepsHistory: Bool { get }
   var command: ControlCommand { get }
 
   /// Formats the reply for standard output. Throws if the command must exit with a status other than 0.
@@ -17,6 +19,7 @@ package protocol ClusterControlSubcommand: ParsableCommand {
 extension ClusterControlSubcommand {
   package func labShellOutputText(of reply: ControlReply) throws -> String { try outputText(of: reply) }
   package func exitStatus(of reply: ControlReply) -> Int32 { 0 }
+  package var keepsHistory: Bool { true }
 }
 
 /// The `--name` option, which selects a lab.

@@ -38,7 +38,7 @@ extension SwarmEvidence {
         proxies.first { $0.spec.joinedNetworks.contains { service.networkIDs.contains($0.target) } } ?? proxies[0]
       let places = [(false, service.spec.annotations.labels), (true, service.container.labels)]
       return places.flatMap { isOnContainer, labels in
-        TraefikRouter.all(in: labels).map {
+        TraefikRouter.all(in: labels).filter { !$0.isInternal || service.name == proxy.name }.map {
           ProxyRoute(service: service, proxy: proxy, isOnContainer: isOnContainer, labels: labels, router: $0)
         }
       }.first

@@ -225,7 +225,7 @@ public enum FaultParser {
   /// Returns the error for invalid arguments, with the verb's usage and an example.
   static func usageError(for verb: FaultVerb, example: String? = nil) -> ParseError {
     let example = example ?? verb.example
-    let hint = example.contains("|") ? " (quote it: a shell reads | as a pipe)" : ""
+    let hint = example.contains("|") ? " (quote it: a shell reads | as a pipe). `chaos cut NODE` isolates one node" : ""
     return ParseError(
       reason: "chaos \(verb.word) takes \(verb.usage): `chaos \(verb.word) \(example)`\(hint)", isUsage: true)
   }

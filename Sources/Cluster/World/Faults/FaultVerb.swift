@@ -51,7 +51,7 @@ public enum FaultVerb: String, CaseIterable, Sendable {
     switch word {
     case "reboot": "write `chaos stop NODE --for 5s`"
     case "drain": "write `docker node update --availability drain NODE`"
-    case "clear", "reset", "restore", "rm", "reconnect":
+    case "clear", "reset", "restore", "rm", "reconnect", "revive", "recover", "repair", "undo":
       "`chaos heal all` ends every fault, and `chaos heal NODE` those of a node"
     case "random", "monkey": "`chaos kill 'one(all)'` kills a random node"
     case "status", "show": "`chaos ls` lists the active faults"

@@ -114,7 +114,17 @@ public struct ProxyConfig: Hashable, Sendable {
 
   /// Returns the host that Traefik asks before it passes a request of a router on. `labels` are those of all services.
   public func signInHost(ofTraefikRouter name: String, labels: [(String, String)]) -> String? {
-    discovery.flatMap { TraefikConfigParser.signInHost(ofRouter: name, provider: $0, labels: TraefikSettings(labels)) }
+    discovery.flatMap { TraefikConfigParser(provider: $0, labels: TraefikSettings(labels)).signInHost(ofRouter: name) }
+  }
+
+  /// Returns why Traefik disables a router of a service with the labels `own`. `labels` are those of all services.
+  public func mistake(inTraefikRouter name: String, own: [(String, String)], labels: [(String, String)])
+    -> TraefikRouterMistake?
+  {
+    discovery.flatMap {
+      TraefikConfigParser(provider: $0, labels: TraefikSettings(labels)).mistake(
+        inRouter: name, own: TraefikSettings(own))
+    }
   }
 
   /// The features that the routes use but that are not modelled, without duplicates.

@@ -132,22 +132,6 @@ struct TraefikConfigParser {
       : "ERR \(summary) error=\"\(error)\" providerName=file\n"
   }
 
-  /// Returns the host that a router's `forwardAuth` middleware asks, given all labels of the swarm's services.
-  static func signInHost(ofRouter name: String, provider: TraefikSwarmProvider, labels: TraefikSettings) -> String? {
-    let dynamic = provider.fromFiles + labels.section(under: "traefik.http")
-    let reader = TraefikConfigParser(
-      settings: provider.settings, dynamic: dynamic, upstreams: [],
-      config: ProxyConfig(provider.kind, assumesValidClients: true))
-    let router = dynamic.section(under: "routers.\(name.lowercased())")
-    let points = provider.settings.section(under: "entrypoints")
-    let named = router.commaSeparatedValues(forKey: "entrypoints").map { $0.lowercased() }
-    let shared = (named.isEmpty ? points.names : named).flatMap {
-      points.commaSeparatedValues(forKey: "\($0).http.middlewares")
-    }
-    let middlewares = reader.middlewareSettings(named: shared + router.commaSeparatedValues(forKey: "middlewares"))
-    return middlewares.lazy.compactMap { $0["forwardauth.address"] }.first.map(ProxyRoute.host)
-  }
-
   /// Reads Traefik's static configuration from the first of these that is present: a configuration file, command-line
   /// flags, environment variables. They are not merged.
   private static func staticSettings(in context: ProgramEnvironment) throws(TraefikConfigValidator.FileError)
@@ -255,6 +239,12 @@ struct TraefikConfigParser {
 
   private func withoutProviderSuffix(_ name: String) -> String { String(name.lowercased().prefix { $0 != "@" }) }
 
+  /// Returns false for a name such as `zip@docker` if that provider of labels is off.
+  private func hasProvider(of name: String) -> Bool {
+    guard let provider = ["docker", "swarm"].first(where: { name.hasSuffix("@" + $0) }) else { return true }
+    return settings.isEnabled("providers." + provider)
+  }
+
   /// Returns the settings of each named middleware, or empty settings if it is not defined. If clients are assumed to
   /// be authorized, a `chain` middleware is replaced by its members. A chain that contains itself is treated as
   /// undefined.
@@ -263,7 +253,9 @@ struct TraefikConfigParser {
     var result: [TraefikSettings] = []
     for _ in 0..<1_000 {
       if pending.isEmpty { return result }
-      let middleware = dynamic.section(under: "middlewares.\(withoutProviderSuffix(pending.removeFirst()))")
+      let name = pending.removeFirst()
+      let middleware =
+        hasProvider(of: name) ? dynamic.section(under: "middlewares.\(withoutProviderSuffix(name))") : TraefikSettings()
       if config.assumesValidClients, middleware.names.first == "chain" {
         pending = middleware.commaSeparatedValues(forKey: "chain.middlewares") + pending
       } else {
@@ -352,69 +344,49 @@ struct TraefikConfigParser {
   }
 }
 
-/// Parses a Traefik router rule, such as ``Host(`a`) && (Path(`/b`) || !Method(`GET`))``.
-enum TraefikRuleParser {
-  /// Splits a rule into quoted strings, operators, words and parentheses. Anything else is dropped.
-  private static func tokenize(_ rule: String) -> [String] {
-    func isWordCharacter(_ character: Character) -> Bool {
-      character.isLetter || character.isNumber || character == "_"
-    }
-    var tokens: [String] = []
-    var rest = rule[...]
-    while let first = rest.first {
-      var token = rest.prefix(while: isWordCharacter)
-      if first == "`" || first == "\"", let end = rest.dropFirst().firstIndex(of: first) {
-        token = rest[...end]
-      } else if rest.hasPrefix("&&") || rest.hasPrefix("||") {
-        token = rest.prefix(2)
-      } else if "!()".contains(first) {
-        token = rest.prefix(1)
-      }
-      if !token.isEmpty { tokens.append(String(token)) }
-      rest = rest.dropFirst(max(1, token.count))
-    }
-    return tokens
+/// Answers questions about one router, before any task runs.
+extension TraefikConfigParser {
+  /// `labels` are those of all services of the swarm.
+  init(provider: TraefikSwarmProvider, labels: TraefikSettings) {
+    self.init(
+      settings: provider.settings, dynamic: provider.fromFiles + labels.section(under: "traefik.http"), upstreams: [],
+      config: ProxyConfig(provider.kind, assumesValidClients: true))
   }
 
-  /// Parses a rule. Returns nil if it is malformed or uses a matcher that is not modelled.
-  static func parse(_ rule: String, isVersion2: Bool) -> ProxyRoute.RequestMatcher? {
-    var tokens = tokenize(rule)[...]
-    if tokens.count > 1_000 { return nil }
-    func parseOperands(separatedBy separator: String, _ parseOperand: () -> ProxyRoute.RequestMatcher?) -> [ProxyRoute
-      .RequestMatcher]?
-    {
-      var parts: [ProxyRoute.RequestMatcher] = []
-      repeat {
-        guard let next = parseOperand() else { return nil }
-        parts.append(next)
-      } while tokens.first == separator && tokens.popFirst() != nil
-      return parts
+  /// Returns the host that a router's `forwardAuth` middleware asks.
+  func signInHost(ofRouter name: String) -> String? {
+    let middlewares = middlewareSettings(named: middlewareNames(of: router(named: name)))
+    return middlewares.lazy.compactMap { $0["forwardauth.address"] }.first.map(ProxyRoute.host)
+  }
+
+  /// `own` are the labels of the service that declares the router.
+  func mistake(inRouter name: String, own: TraefikSettings) -> TraefikRouterMistake? {
+    let router = router(named: name)
+    if let rule = router["rule"], TraefikRuleParser.isMalformed(rule) { return .malformedRule(rule) }
+    let declared = own.section(under: "traefik.http.services").names
+    if router["service"] == nil, declared.count > 1 { return .ambiguousService(count: declared.count) }
+    if let service = router["service"], !dynamic.isEnabled("services.\(withoutProviderSuffix(service))") {
+      return .missingService(service)
     }
-    func parseExpression() -> ProxyRoute.RequestMatcher? {
-      parseOperands(separatedBy: "||") { parseOperands(separatedBy: "&&", parseTerm).map { .all($0) } }.map { .any($0) }
+    let missing = middlewareNames(of: router).first {
+      middlewareSettings(named: [$0]).contains(where: \.entries.isEmpty)
     }
-    func parseTerm() -> ProxyRoute.RequestMatcher? {
-      guard let name = tokens.popFirst()?.lowercased() else { return nil }
-      if name == "!" { return parseTerm().map { .not($0) } }
-      if name == "(" { return parseExpression().flatMap { tokens.popFirst() == ")" ? $0 : nil } }
-      let values = tokens.dropFirst().prefix { $0 != ")" }.map { String($0.dropFirst().dropLast()) }
-      tokens = tokens.dropFirst(values.count + 2)
-      // Version 3 refuses a list of values, and disables the router.
-      if values.count > 1, !isVersion2 { return .any([]) }
-      switch name {
-      case "host": return .any(values.map { .host($0) })
-      case "path": return .any(values.map { .path($0) })
-      case "pathprefix": return .any(values.map { .path($0 + "*") })
-      case "method": return .any(values.map { .method($0.uppercased()) })
-      case "pathregexp": return .any(values.map { .pathRegex($0) })
-      case "hostregexp":
-        return .any(
-          values.map {
-            .hostRegex(isVersion2 ? "^" + $0.replacing(/\{\w+(?::([^}]*))?\}/) { $0.1 ?? "[^.]+" } + "$" : $0)
-          })
-      default: return nil
-      }
+    if let missing { return .missingMiddleware(missing) }
+    let points = settings.section(under: "entrypoints").names
+    let named = router.commaSeparatedValues(forKey: "entrypoints")
+    if points.isEmpty || named.contains(where: { points.contains($0.lowercased()) }) { return nil }
+    return named.first.map(TraefikRouterMistake.missingEntryPoint)
+  }
+
+  private func router(named name: String) -> TraefikSettings { dynamic.section(under: "routers.\(name.lowercased())") }
+
+  /// Returns the middlewares of a router's entry points, and then its own.
+  private func middlewareNames(of router: TraefikSettings) -> [String] {
+    let points = settings.section(under: "entrypoints")
+    let named = router.commaSeparatedValues(forKey: "entrypoints").map { $0.lowercased() }
+    let shared = (named.isEmpty ? points.names : named).flatMap {
+      points.commaSeparatedValues(forKey: "\($0).http.middlewares")
     }
-    return parseExpression().flatMap { tokens.isEmpty ? $0 : nil }
+    return shared + router.commaSeparatedValues(forKey: "middlewares")
   }
 }

@@ -12,16 +12,18 @@ struct Gate {
   private(set) var plan: ExperimentPlan
   private let options: GateOptions
   /// Nil at a lab's prompt, whose files are not this machine's.
-  private let git: Git?
+  private var git: Git?
   private var baseline: Baseline?
   private var pair: StackPair?
   private var notes: [String] = []
   private var acceptedKeys: [String]
+  /// Why the previous version cannot be read; nil if it can, or if there is none.
+  private var obstacle: String?
 
-  /// Reads the previous version before anything runs, so that a wrong file is refused at once, and never replaced.
-  init(_ options: GateOptions, for plans: [ExperimentPlan], reading input: ExperimentInputReader)
-    throws(ExperimentError)
-  {
+  /// Reads the previous version before any fault is run, so that a wrong file is refused at once, and never replaced.
+  init(
+    _ options: GateOptions, for plans: [ExperimentPlan], reading input: ExperimentInputReader, simulate: PlanSimulator
+  ) throws(ExperimentError) {
     if plans.count > 1 { throw .badInput("--against and a baseline compare one stack; leave out `variants`.") }
     if plans[0].isReal {
       throw .badInput("--against and a baseline need the simulator's repeatable times; leave out --backend.")
@@ -31,7 +33,11 @@ struct Gate {
     acceptedKeys = options.accept
     let firstFile = plan.spec.stacks.first?.files.first
     git = input.readsThisMachine ? firstFile.map { Git(folder: input.absolutePath($0 + "/..")) } : nil
-    if let revision = options.against { try read(revision: revision, reading: input) }
+    if let revision = options.against {
+      try read(revision: revision, reading: input)
+      // A baseline needs none, since it is written only for a stack that starts.
+      pair?.addStandInsForSharedFailures(simulate: simulate)
+    }
     if let path = options.baselinePath { try read(baseline: path, reading: input) }
     plan = pair?.new ?? plan
     let hasExpectations = plan.scenarios.contains { !$0.titledExpectations.isEmpty }
@@ -39,28 +45,16 @@ struct Gate {
   }
 
   private mutating func read(revision name: String, reading input: ExperimentInputReader) throws(ExperimentError) {
-    guard let git else { throw .badInput("--against needs -c stack.yml, in your own terminal.") }
-    var revision = try GitRevision(name, ofRepositoryAt: git.folder)
-    let spec = plan.spec
-    let shared = [spec.imageLock, spec.personas].compactMap(\.self) + spec.laterStacks.flatMap(\.files)
-    revision.sharedPaths = shared.filter { !spec.stacks.flatMap(\.files).contains($0) }.map(input.absolutePath)
-    acceptedKeys += revision.acceptedKeys
-    var stacks: [ExperimentSpec.Stack] = []
-    for stack in spec.stacks {
-      let new = stack.files.filter { !revision.has(input.absolutePath($0)) }
-      let ignored = new.filter { git.ignores(input.absolutePath($0)) }
-      if ignored == stack.files {
-        throw .badInput(
-          "--against \(name): git ignores \(ignored[0]), so no revision has it. Use --write-baseline and --baseline.")
-      }
-      notes += new.filter { !ignored.contains($0) }.map { "\($0) is new: \(name) does not have it." }
-      if new != stack.files {
-        stacks.append(.init(name: stack.name, files: stack.files.filter { !new.contains($0) || ignored.contains($0) }))
-      }
-    }
-    if stacks.isEmpty { return }
-    do { pair = try StackPair(plan, after: stacks, reading: ExperimentInputReader(revision, otherwise: input)) } catch {
-      notes.append("The stack of \(name) cannot be deployed: \(error.reason.prefix { $0 != "\n" })")
+    guard let folder = git?.folder else { throw .badInput("--against needs -c stack.yml, in your own terminal.") }
+    let repository = try Git(repositoryOf: folder, workingDirectory: input.recorded.workingDirectory)
+    let previous = try PreviousVersion(name, of: plan, in: repository, reading: input)
+    git = repository
+    notes = previous.notes
+    acceptedKeys += previous.acceptedKeys
+    switch previous.outcome {
+    case .found(let found): pair = found
+    case .unreadable(let reason): obstacle = reason
+    case .new: break
     }
   }
 
@@ -89,14 +83,17 @@ struct Gate {
     var result = GateResult()
     if let path = options.writeBaseline {
       result.acceptedCount = try write(baselineOf: report, to: path, in: host).weaknessCount
+      result.isRecording = true
       return report.judge(by: result, keepsFindings: true)
     }
     if let pair {
       result = try VersionComparison(
-        of: report, pair: pair, stored: baseline?.interface, isUntracked: { git?.ignores($0) == true },
+        of: report, pair: pair, baseline: baseline, isUntracked: { git?.ignores($0) == true },
         simulate: simulate
       ).result
       baseline?.applyEdits(to: &result, of: report)
+    } else if let obstacle {
+      result = GateResult(withoutPreviousVersion: obstacle)
     } else {
       result = baseline.map { BaselineComparison(of: report, with: $0).result } ?? GateResult(ofFirstVersionIn: report)
     }
@@ -104,6 +101,7 @@ struct Gate {
     result.acceptedCount = baseline?.weaknessCount ?? 0
     result.notes = notes + result.notes
     result.accept(acceptedKeys)
+    result.addGuesses(of: plan, previous: pair?.old)
     report.judge(by: result, keepsFindings: pair == nil && baseline == nil)
   }
 

@@ -4,7 +4,8 @@ import ArgumentParser
 package struct GateOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "Fail only for what is worse than in this git revision, such as origin/main.", valueName: "revision"))
+      "Fail only for what is worse than in this git revision, such as origin/main. For a branch, that is the merge base.",
+      valueName: "revision"))
   package var against: String?
   @Option(help: ArgumentHelp("Fail only for what is new or worse than in this baseline.", valueName: "file"))
   var baseline: String?
@@ -16,6 +17,7 @@ package struct GateOptions: ParsableArguments {
   var accept: [String] = []
 
   var baselinePath: String? { baseline ?? writeBaseline }
+  var compares: Bool { against != nil || baseline != nil }
   var isSet: Bool { against != nil || baselinePath != nil }
 
   /// The options on which the experiment's nodes depend.

@@ -37,6 +37,15 @@ extension StackPair {
     }
   }
 
+  /// Returns whether the labels by which Traefik routes to a service have changed.
+  package func hasOtherRouters(_ name: String) -> Bool {
+    guard let (before, after) = versions(of: name) else { return false }
+    let routing = [before, after].map { service in
+      (service.labels + service.containerLabels).filter { $0.key.hasPrefix("traefik.") }.map { "\($0.key)=\($0.value)" }
+    }
+    return routing[0] != routing[1]
+  }
+
   /// Returns whether a proxy reads the same configuration in both versions. True for any other service.
   package func hasSameFiles(_ name: String) -> Bool {
     old.application.routes[oldName(of: name) ?? name]?.files == new.application.routes[name]?.files

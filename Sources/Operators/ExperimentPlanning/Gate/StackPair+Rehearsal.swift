@@ -13,7 +13,7 @@ import YAML
 /// Deploys the new version over the old one.
 extension StackPair {
   /// Returns a plan of the old version whose one scenario is that deployment.
-  package func makeRehearsal() throws(ExperimentError) -> ExperimentPlan {
+  package func makeRehearsal(with replacements: Replacements) throws(ExperimentError) -> ExperimentPlan {
     var spec = old.spec
     spec.given.isRehearsal = true
     spec.probes = []
@@ -22,7 +22,10 @@ extension StackPair {
     for name in old.application.services.keys { spec.given.descriptions[name] = rehearsalDescription(of: name) }
     var plan = try ExperimentPlan(spec, ExperimentInputReader(old.files))
     plan.catalog = catalogOfBothVersions
+    plan.edits.plainStandIns = old.edits.plainStandIns
     var successor = new
+    successor.edits.renamedObjects = replacements.renamedObjects
+    successor.servicesToRemoveFirst = replacements.removedServices
     for object in objects where !object.isComparable {
       successor.substitutes[object.path] = object.oldContent ?? PlaceholderFile.contents
     }
@@ -30,12 +33,23 @@ extension StackPair {
     return plan
   }
 
-  /// The files of configs and secrets that the new version lacks, although the old one had its own.
-  package var lostFiles: [String] {
+  /// The configs and secrets whose files the new version lacks, unless the old one shows that a deployment supplies them.
+  package var lostFiles: [(object: String, path: String)] {
     // A secret's file is often on some machines only.
-    objects.filter {
-      !new.files.files.contains($0.path) && $0.oldContent != nil && !($0.isSecret && $0.path == $0.oldPath)
-    }.map(\.path)
+    let known = objects.filter { $0.oldContent != nil && !($0.isSecret && $0.path == $0.oldPath) }
+    return (known.map { ($0.name, $0.path) } + newConfigFiles).filter { !new.files.files.contains($0.1) }
+  }
+
+  private var newConfigFiles: [(String, String)] {
+    let earlier = old.stacks.flatMap(\.definition.configs)
+    let earlierPaths = earlier.compactMap { $0.value["file"].string }
+    guard earlierPaths.allSatisfy(old.files.files.contains) else { return [] }
+    // A file that was mounted from the nodes is one that the deployment copies.
+    let mounted = old.stacks.flatMap(\.services).flatMap(\.mounts).map { $0.source.split(separator: "/").last }
+    return new.stacks.flatMap(\.definition.configs).compactMap { name, config in
+      guard let path = config["file"].string, !earlier.contains(where: { $0.key == name }) else { return nil }
+      return mounted.contains(path.split(separator: "/").last) ? nil : (name, path)
+    }
   }
 
   private func rehearsalDescription(of name: String) -> ServiceDescription {
@@ -101,6 +115,7 @@ extension StackPair {
 
   /// A config or secret that both versions have, and that the new one reads from a file.
   private struct FileObject {
+    let name: String
     let isSecret: Bool
     let path: String
     let oldPath: String?
@@ -126,7 +141,8 @@ extension StackPair {
           let isVersioned = new.stackFileRoots.contains { $0[section]?[key]?["name"]?.node.text?.contains("$") == true }
           found.append(
             FileObject(
-              isSecret: section == "secrets", path: path, oldPath: earlier["file"].string, oldContent: content,
+              name: name, isSecret: section == "secrets", path: path, oldPath: earlier["file"].string,
+              oldContent: content,
               isComparable: isKnown && !isVersioned))
         }
       }

@@ -12,12 +12,13 @@ struct GivenAssumptions: Sendable {
   var descriptions: SortedMap<String, ServiceDescription> = [:]
   /// Whether another plan is deployed over this one. It then sends no requests, and gets no added Traefik.
   var isRehearsal: Bool = false
+  var realStackName: String?
 }
 
 /// Two versions of the same stacks, planned under the same assumptions. docs/reference/gate.md lists those.
 package struct StackPair {
-  package let new: ExperimentPlan
-  package let old: ExperimentPlan
+  package var new: ExperimentPlan
+  package var old: ExperimentPlan
   /// What the old files suggest by themselves.
   package let oldGuesses: ApplicationDescription
   /// For each old service that goes on, its new name. A service counts as renamed if it has the image of one that is gone.
@@ -27,13 +28,15 @@ package struct StackPair {
     throws(ExperimentError)
   {
     let host = ExperimentDockerCLIEnvironment(input, variables: plan.spec.variables)
-    var services: [StackService] = []
-    for stack in stacks { services += try LoadedStack(stack, in: host, reading: input).services }
+    var loaded: [LoadedStack] = []
+    for stack in stacks { loaded.append(try LoadedStack(stack, in: host, reading: input)) }
+    let services = loaded.flatMap(\.services)
     var spec = plan.spec
+    // The previous version has been deployed, so a new label that differs from it is a slip.
+    spec.given.realStackName = loaded[0].nameInLabels ?? plan.realStackName
     spec.given.cluster = try Self.planNodes(for: services, and: plan)
-    new =
-      spec.given.cluster?.nodes == plan.cluster.nodes
-      ? plan : try ExperimentPlan(spec, ExperimentInputReader(plan.files))
+    let isSame = spec.given.cluster?.nodes == plan.cluster.nodes && spec.given.realStackName == plan.realStackName
+    new = isSame ? plan : try ExperimentPlan(spec, ExperimentInputReader(plan.files))
 
     spec.stacks = stacks
     spec.keepSettings(for: services + (plan.restore?.stackServices ?? []))
@@ -151,8 +154,12 @@ extension StackService {
   /// The image without its tag and digest.
   package var repository: String { (try? ImageReference(image))?.name ?? image }
 
+  /// Their keys are in lower case up to a label's name, since Swarm ignores the case there.
   package var constraints: [PlacementConstraint] {
-    (spec.task.placement?.constraints ?? []).compactMap { try? PlacementConstraint($0) }
+    (spec.task.placement?.constraints ?? []).compactMap { text in
+      let lowered = text.replacing(/(?i)^\s*(?:(?:node|engine)\.labels\.|[\w.]+)/) { $0.0.lowercased() }
+      return try? PlacementConstraint(lowered)
+    }
   }
 
   /// The labels that its nodes must have, such as `node.labels.db=true`.

@@ -174,6 +174,7 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
       try Self.validateRange(of: nodes.managers, flag: "--managers", in: ExperimentSpec.managerCounts) ?? spec.managers
     spec.workers =
       try Self.validateRange(of: nodes.workers, flag: "--workers", in: ExperimentSpec.workerCounts) ?? spec.workers
+    if nodes.managers != nil || nodes.workers != nil { spec.hasNodeCounts = true }
     for (kind, texts) in nodes.machineOptions {
       do { spec.machines += try texts.map { try MachineSetting(kind, option: $0) } } catch {
         throw .badInput("\(error)")
@@ -191,7 +192,9 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
 
   private func applyStackOptions(to spec: inout ExperimentSpec) throws(ExperimentError) {
     if !composeFiles.isEmpty {
-      spec.stacks = [ExperimentSpec.Stack(name: spec.stacks.first?.name ?? "s", files: composeFiles)]
+      spec.stacks = [
+        ExperimentSpec.Stack(name: spec.stacks.first?.name ?? ExperimentSpec.standardStackName, files: composeFiles)
+      ]
     }
     if let stack, !spec.stacks.isEmpty { spec.stacks[0].name = stack }
     if stack != nil, spec.capturedFile != nil, spec.stacks.isEmpty, updateTo.isEmpty, spec.updateFiles.isEmpty {

@@ -16,6 +16,7 @@ package final class ExperimentDockerCLIEnvironment: CLIHost {
   /// For each stack, the paths of the stack files that the experiment has generated. Their contents are in
   /// `substitutes`.
   var generatedFiles: SortedMap<String, [String]> = [:]
+  var edits: DeploymentEdits = DeploymentEdits()
   private(set) var missingFiles: [String] = []
   private(set) var unsetVariables: [String] = []
   private(set) var errors: [UInt8] = []
@@ -44,10 +45,12 @@ package final class ExperimentDockerCLIEnvironment: CLIHost {
   func composeFilePaths(of stack: ExperimentSpec.Stack) -> [String] { stack.files + (generatedFiles[stack.name] ?? []) }
 
   package func deploy(_ stack: ExperimentSpec.Stack, prunes: Bool = false) throws(ExperimentError) {
-    try runDocker(
-      ["stack", "deploy", "--detach", "--prune=\(prunes)"] + composeFilePaths(of: stack).flatMap { ["-c", $0] } + [
-        stack.name
-      ])
+    var paths = composeFilePaths(of: stack)
+    if !edits.isEmpty, let definition = try? MergedStackDefinition(stack.name, files: paths, in: self) {
+      paths = ["/swarmlab-\(stack.name)-edited.yml"]
+      substitutes[paths[0]] = Array(edits.fileText(of: definition).utf8)
+    }
+    try runDocker(["stack", "deploy", "--detach", "--prune=\(prunes)"] + paths.flatMap { ["-c", $0] } + [stack.name])
   }
 
   /// Runs a docker command. If it fails, throws the last line of its standard error.

@@ -35,6 +35,7 @@ package struct ExperimentFileParser {
         throw services.value.validationError("this is a stack file: write `swarmlab experiment -c \(path)`.")
       }
       var base = ExperimentFileParser(folder: path.lastIndex(of: "/").map { String(path[...$0]) } ?? "")
+      base.spec.isFromFile = true
       try base.readSettings(from: root, allowedKeys: keys)
       var designs: [ExperimentSpec] = []
       for (name, field) in try root.pairs().first(where: { $0.key == "variants" })?.value.pairs() ?? [] {
@@ -132,7 +133,9 @@ package struct ExperimentFileParser {
   /// Parses a mapping from stack names to files, or a plain list of files for a stack named `s`.
   private func parseStacks(_ field: YAMLField) throws(YAMLFileError) -> [ExperimentSpec.Stack] {
     guard case .mapping = field.node.content else {
-      return [ExperimentSpec.Stack(name: "s", files: try field.stringValues().map(resolvePath))]
+      return [
+        ExperimentSpec.Stack(name: ExperimentSpec.standardStackName, files: try field.stringValues().map(resolvePath))
+      ]
     }
     var stacks: [ExperimentSpec.Stack] = []
     for (name, files) in try field.pairs() {
@@ -249,7 +252,10 @@ package struct ExperimentFileParser {
       case "update":
         var updated = try parseStacks(value)
         guard updated.count == 1 else { throw value.validationError("name one stack, with its new files.") }
-        if case .mapping = value.node.content {} else { updated[0].name = spec.stacks.first?.name ?? "s" }
+        if case .mapping = value.node.content {
+        } else {
+          updated[0].name = spec.stacks.first?.name ?? ExperimentSpec.standardStackName
+        }
         actions.append(.update(updated[0]))
       case "fault":
         let line = try value.stringValue()

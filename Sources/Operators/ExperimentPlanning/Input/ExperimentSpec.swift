@@ -39,8 +39,9 @@ package struct ExperimentSpec: Sendable {
   package var variant: String = ""
   package var managers: Int = 3
   package var workers: Int = 3
-  /// Whether the experiment's file sets `managers` or `workers`.
-  var hasNodeCounts: Bool = false
+  /// Whether the user has set the number of managers or workers.
+  package var hasNodeCounts: Bool = false
+  var isFromFile: Bool = false
   /// The size, architecture and Docker version of the nodes. A later setting overrides an earlier one.
   package var machines: [MachineSetting] = []
   package var labels: [NodeLabel] = []
@@ -105,6 +106,8 @@ package struct ExperimentSpec: Sendable {
   /// The override file of each stack, which holds the changes of the remedy that is being tested.
   var overrides: SortedMap<String, ComposeOverrideFile> = [:]
 
+  /// The name of a stack that the user has not named.
+  package static let standardStackName: String = "s"
   package static let managerCounts: ClosedRange<Int> = 1...9
   package static let workerCounts: ClosedRange<Int> = 0...140
   package static let seedCounts: ClosedRange<Int> = 1...100_000
@@ -115,7 +118,8 @@ package struct ExperimentSpec: Sendable {
 
   /// The stack that the standard rolling update deploys; nil for a forced update.
   var updateStack: Stack? {
-    updateFiles.isEmpty ? nil : Stack(name: stacks.first?.name ?? stackName ?? "s", files: updateFiles)
+    updateFiles.isEmpty
+      ? nil : Stack(name: stacks.first?.name ?? stackName ?? Self.standardStackName, files: updateFiles)
   }
 
   /// The stacks that the scenarios' update steps deploy after the initial deployment.

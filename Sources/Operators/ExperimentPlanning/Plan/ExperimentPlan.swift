@@ -39,6 +39,11 @@ package struct ExperimentPlan: Sendable {
   package let staleLockMessage: String?
   /// Why docker refuses a service of the stacks; nil if it takes them all. Such a plan serves only for a report.
   package let refusal: String?
+  /// The name of the first stack as its labels have it, if the user has given none.
+  let realStackName: String?
+  package var edits: DeploymentEdits = DeploymentEdits()
+  /// The services that are removed before this plan is deployed over another.
+  package internal(set) var servicesToRemoveFirst: [String] = []
   let stacks: [LoadedStack]
   /// Whether an `env_file` is missing, which may have set any variable.
   let lacksEnvFile: Bool
@@ -71,6 +76,12 @@ package struct ExperimentPlan: Sendable {
     for stack in spec.laterStacks { later.append(try LoadedStack(stack, in: host, reading: input)) }
     refusal = (deployed + later).lazy.compactMap(\.refusal).first
     if let refusal, !allowsRefusal { throw .badInput(refusal) }
+    let isUnnamed = restore == nil && spec.stacks[0].name == ExperimentSpec.standardStackName
+    realStackName = isUnnamed ? spec.given.realStackName ?? deployed[0].nameInLabels : nil
+    if let realStackName {
+      edits.networkNames = deployed[0].networkNames(ifCalled: realStackName)
+      deployed[0].translateLabels(networkNames: edits.networkNames)
+    }
     stacks = deployed
 
     let written = deployed.flatMap(\.services)
@@ -124,7 +135,11 @@ package struct ExperimentPlan: Sendable {
     let pluginNotes =
       isReal || restore != nil ? [] : deployed.flatMap { Self.replacePluginVolumesWithLocal(of: $0, in: host) }
     files = input.recorded
-    lacksEnvFile = host.missingFiles.contains { $0.split(separator: "/").last?.lowercased().includes("env") == true }
+    let logPlugins = isReal || restore != nil ? [] : (deployed + later).flatMap(\.logPlugins)
+    edits.servicesWithLogPlugin = logPlugins.map(\.service)
+    // docker reads no other files than those of configs, secrets and variables.
+    let objects = (deployed + later).flatMap { $0.definition.configs.values + $0.definition.secrets.values }
+    lacksEnvFile = host.missingFiles.contains { path in !objects.contains { $0["file"].string == path } }
     idleHostNames = own.filter { !$0.keepsRunning }.flatMap(\.hostNames)
     let named = (written + later.flatMap(\.services) + plannedServices).map(\.container.image)
     staleLockMessage = readImages.stalenessMessage(
@@ -134,6 +149,8 @@ package struct ExperimentPlan: Sendable {
 
     let unset = Set((deployed + later).flatMap(\.unsetVariables)).sorted()
     assumptions = stackNotes + applicationAssumptions + cluster.assumptions + supplies.assumptions + pluginNotes
+    assumptions += Set(logPlugins.map(\.plugin)).sorted().map { "every node has the log plugin \($0)" }
+    if let realStackName { assumptions.append("the stack is deployed as \(realStackName), as its labels suggest") }
     assumptions += host.missingFiles.map { "the file \($0) is missing, and holds a placeholder" } + images.assumptions
     assumptions += facts.filter(images.followsDeclarations).compactMap(\.healthCheckAssumption)
     for image in facts.compactMap(\.imageFacts) {
@@ -163,6 +180,7 @@ package struct ExperimentPlan: Sendable {
     let host = ExperimentDockerCLIEnvironment(
       ExperimentInputReader(files), variables: spec.variables, substitutes: substitutes, engine: engine)
     host.generatedFiles = generatedFiles
+    host.edits = edits
     return host
   }
 
@@ -193,6 +211,7 @@ package struct ExperimentPlan: Sendable {
     }
     var plan = try ExperimentPlan(changed, ExperimentInputReader(files))
     plan.scenarios = scenarios
+    plan.edits.plainStandIns = edits.plainStandIns
     return plan
   }
 

@@ -34,10 +34,15 @@ package struct GeneratedTraefikStack: Sendable {
       !labels.contains { $0.key.hasPrefix("traefik.http.middlewares.\(name).") }
     }
     let networks = Set(routed.flatMap(\.networks)).subtracting(["host"]).sorted()
+    // A name such as `auth@docker` shows that the user's own Traefik has that provider.
+    let namesDocker = labels.contains { $0.key.hasSuffix(".middlewares") && $0.value.includes("@docker") }
+    let namesSwarm = labels.contains { $0.key.hasSuffix(".middlewares") && $0.value.includes("@swarm") }
+    let version3Providers = ["--providers.swarm=true"] + (namesDocker ? ["--providers.docker=true"] : [])
+    let isOld = isVersion2 && !namesSwarm
     let service: JSON = [
-      "image": isVersion2 ? "traefik:v2.11" : "traefik:v3.6",
+      "image": isOld ? "traefik:v2.11" : "traefik:v3.6",
       "command": .stringArray(
-        [isVersion2 ? "--providers.docker.swarmMode=true" : "--providers.swarm=true"]
+        (isOld ? ["--providers.docker.swarmMode=true"] : version3Providers)
           + entryPoints.map { "--entrypoints.\($0.name).address=:\($0.port)" }),
       "ports": .array(entryPoints.map { ["target": .int($0.port), "published": .int($0.port), "mode": "host"] }),
       "volumes": ["/var/run/docker.sock:/var/run/docker.sock:ro"],

@@ -1,5 +1,6 @@
 import Applications
 import DockerCLI
+import Engine
 import EngineAPI
 import EngineTypes
 import SimBase
@@ -12,7 +13,7 @@ struct LoadedStack: Sendable {
   let folder: String
   /// The variables that the files use and that are not set.
   let unsetVariables: [String]
-  let services: [StackService]
+  private(set) var services: [StackService]
   /// Why docker refuses one of the services, with its file and line; nil if it takes them all.
   let refusal: String?
 
@@ -43,13 +44,21 @@ struct LoadedStack: Sendable {
     unsetVariables = host.unsetVariables.filter { locator.sourceLocation(ofVariable: $0) != nil }
   }
 
-  private static func services(of stack: MergedStackDefinition, folder: String) -> [StackService] {
+  /// Gives the labels that name one of these networks its other name.
+  mutating func translateLabels(networkNames: [String: String]) {
+    services = Self.services(of: definition, folder: folder, networkNames: networkNames)
+  }
+
+  private static func services(of stack: MergedStackDefinition, folder: String, networkNames: [String: String] = [:])
+    -> [StackService]
+  {
     func files(of objects: SortedMap<String, JSON>) -> [String: String] {
       Dictionary(uniqueKeysWithValues: objects.map { ($0.key, $0.value["file"].string) }).compactMapValues { $0 }
     }
     return stack.services.map { entry, json in
       var spec = ServiceSpec(examining: json)
       spec.annotations.labels[StackService.stackLabel] = stack.name
+      for (key, value) in spec.annotations.labels { spec.annotations.labels[key] = networkNames[value] ?? value }
       // Docker sorts the ports. Probes keep the order of the file.
       let written = (entry["ports"].array ?? []).map { $0["published"].int ?? 0 }
       spec.endpoint?.ports.sort {
@@ -62,6 +71,17 @@ struct LoadedStack: Sendable {
       service.dependsOn = entry["depends_on"].strings.map { "\(stack.name)_\($0)" }
       service.build = StackService.Build(ofService: entry)
       return service
+    }
+  }
+
+  /// The log plugin of each service that has one. A name that is nearly a built-in driver's is a slip, and no plugin.
+  var logPlugins: [(service: String, plugin: String)] {
+    let builtIn = Engine.logDrivers + ["none"]
+    return services.compactMap { service in
+      guard let name = service.spec.task.logDriver?.name, closestMatch(to: name, among: builtIn) == nil,
+        !builtIn.contains(where: { $0.hasPrefix(name) })
+      else { return nil }
+      return (service.name, name)
     }
   }
 

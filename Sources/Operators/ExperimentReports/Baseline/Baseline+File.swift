@@ -8,13 +8,18 @@ import YAML
 
 /// Reads and writes a baseline's YAML.
 extension Baseline {
-  private static let newestFormat: Int = 2
+  private static let newestFormat: Int = 3
+
+  private var format: Int {
+    if stacks == nil { return 1 }
+    return interface.runningServices == nil ? 2 : Self.newestFormat
+  }
 
   package var yaml: String {
     var lines = [
       "# The weaknesses that `swarmlab experiment --baseline FILE` accepts. Say why under `reason`.",
       "# `--write-baseline FILE` writes this file anew, and keeps the reasons.",
-      "baseline: \(stacks == nil ? 1 : Self.newestFormat)", weaknesses.isEmpty ? "accepted: []" : "accepted:",
+      "baseline: \(format)", weaknesses.isEmpty ? "accepted: []" : "accepted:",
     ]
     lines += weaknesses.values.flatMap(\.yamlLines)
     lines += ["", "# The stack as it was."]
@@ -28,6 +33,7 @@ extension Baseline {
   private func lines(of stacks: StoredStacks) -> [String] {
     let documents = YAMLWriter.serialize(["stacks": .object(stacks.documents.map { JSON.Field($0.key, $0.value) })])
     var lines: [String] = ["found:"] + found.map { "  - " + yamlScalar($0) }
+    if let running = interface.runningServices { lines.append("running: " + yamlFlowList(running)) }
     lines.append("ports:")
     lines += interface.ports.flatMap { Self.section($0.key, of: $0.value) }.map { "  " + $0 }
     lines += Self.section("files", of: stacks.files)
@@ -53,7 +59,7 @@ extension Baseline {
     let text = try input.readUnicodeText(path)
     do throws(YAMLFileError) {
       let lines = text.split(whereSeparator: \.isNewline).map { $0.trimmed() }
-      if lines.contains("baseline: \(Self.newestFormat)"), !lines.contains("end: true") {
+      if (2...Self.newestFormat).contains(where: { lines.contains("baseline: \($0)") }), !lines.contains("end: true") {
         throw YAMLFileError(
           path, line: nil, "it is truncated, as its last line `end: true` is missing. Restore it from git.")
       }
@@ -70,7 +76,8 @@ extension Baseline {
 
   private init(_ root: YAMLField) throws(YAMLFileError) {
     let keys = [
-      "baseline", "accepted", "entry-points", "broken-entry-points", "found", "ports", "files", "stacks", "end",
+      "baseline", "accepted", "entry-points", "broken-entry-points", "found", "running", "ports", "files", "stacks",
+      "end",
     ]
     var stored = StoredStacks()
     for (key, value) in try root.pairs() {
@@ -84,6 +91,7 @@ extension Baseline {
       case "entry-points": interface.entryPoints = try value.textMap()
       case "broken-entry-points": interface.brokenEntryPoints = try value.stringValues()
       case "found": found = try value.stringValues()
+      case "running": interface.runningServices = try value.stringValues()
       case "ports": for (name, ports) in try value.pairs() { interface.ports[name] = try ports.textMap() }
       case "files": stored.files = try value.textMap()
       case "stacks": for (name, stack) in try value.pairs() { stored.documents[name] = try? JSON(stack.node) }

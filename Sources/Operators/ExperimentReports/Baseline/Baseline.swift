@@ -6,7 +6,7 @@ import SimBase
 import World
 
 /// What a team has accepted about a stack: its description and its weaknesses. A later experiment fails only for what is
-/// new or worse. docs/reference/baselines.md has the rules and the file's format.
+/// new or worse. docs/reference/gate.md has the rules and the file's format.
 package struct Baseline: Sendable {
   /// What format 1 has of a service.
   struct Service: Sendable {
@@ -132,6 +132,9 @@ package struct Baseline: Sendable {
       GateResult.Regression(kind: $0.kind, service: $0.service, text: "No longer accepted: " + $0.evidence)
     }
   }
+
+  /// Returns whether the stack had a contradiction when this was written. The stored stack may no longer show it.
+  func hasRecorded(_ contradiction: Contradiction) -> Bool { found.contains(Weakness(contradiction).id) }
 
   func isUnchanged(_ service: String, since earlier: Baseline) -> Bool {
     experiment == earlier.experiment && services[service]?.settings == earlier.services[service]?.settings

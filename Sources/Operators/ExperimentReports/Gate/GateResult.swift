@@ -11,14 +11,24 @@ package struct GateResult {
     /// The name of its kind in `--accept`; nil if it cannot be accepted.
     var kind: String?
     let service: String
+    /// What its key names in place of the service.
+    var object: String?
     var text: String
     /// The run that shows it; nil if it shows without any fault.
     var run: (sectionIndex: Int, seed: UInt64)?
     /// What explains it, if anything does.
     var finding: ExperimentFinding?
 
-    var key: String? { kind.map { service.isEmpty ? $0 : "\($0):\(service)" } }
+    var key: String? {
+      let subject = object ?? service
+      return kind.map { subject.isEmpty ? $0 : "\($0):\(subject)" }
+    }
   }
+
+  /// Alone, it is a key that accepts every refusal.
+  static let refusalKind: String = "refused"
+  static let entryPointKind: String = "entry-point"
+  static let uncomparedKind: String = "not-compared"
 
   /// The revision with which the stack was compared; nil for a baseline.
   package var revision: String?
@@ -33,6 +43,14 @@ package struct GateResult {
   var chanceFindings: [String] = []
   /// The changes whose effect only the real programs can show.
   var unknowns: [String] = []
+  /// The uncertain contradictions that the previous version did not have.
+  var newWarnings: [String] = []
+  /// The experiment file that would settle the guesses, if the user has none.
+  var factLines: [String] = []
+  /// Whether git shows that there was no previous version.
+  var isFirstVersion: Bool = false
+  /// Whether a baseline is written, and nothing is compared.
+  package var isRecording: Bool = false
   /// The regressions that the user has accepted for this run.
   var acceptedRegressions: [String] = []
   /// Sentences on what was compared.
@@ -48,13 +66,26 @@ package struct GateResult {
     regressions = report.contradictions.map(\.contradiction).filter(\.isCertain).map {
       Regression(kind: $0.cause.kind.rawValue, service: $0.cause.subject.service, text: $0.text)
     }
+    for mistake in report.mistakenRoutes(besides: []) where !regressions.contains(where: { $0.key == mistake.key }) {
+      regressions.append(mistake)
+    }
     notes = ["There is nothing to compare with, so only the stack's start is judged."]
+    isFirstVersion = true
+    hasNewBrokenEntryPoint = true
+  }
+
+  /// Says why a stack's previous version cannot be read. Whoever accepts that has only the stack's start judged.
+  package init(withoutPreviousVersion reason: String) {
+    doubts = [Regression(kind: Self.uncomparedKind, service: "", text: reason)]
     hasNewBrokenEntryPoint = true
   }
 
   /// Takes out the regressions that these keys name.
   package mutating func accept(_ keys: [String]) {
-    func isAccepted(_ regression: Regression) -> Bool { regression.key.map(keys.contains) == true }
+    func isAccepted(_ regression: Regression) -> Bool {
+      if regression.kind == Self.refusalKind, keys.contains(Self.refusalKind) { return true }
+      return regression.key.map(keys.contains) == true
+    }
     acceptedRegressions += (regressions + doubts).filter(isAccepted).map(\.text)
     regressions.removeAll(where: isAccepted)
     doubts.removeAll(where: isAccepted)
@@ -77,7 +108,8 @@ package struct GateResult {
       ("Also new or worse", Array(regressions.map(\.text).dropFirst(shownCount))),
       ("If that is intended", waysToAccept),
       ("Accepted", acceptedRegressions), ("Traded for a greater harm", trades),
-      ("Better than \(revision ?? "the baseline")", improvements), ("Not tested, as no real program ran", unknowns),
+      ("Not tested", unknowns), ("New doubts", newWarnings),
+      ("Better than \(revision ?? "the baseline")", improvements),
       ("Different, but by chance, by a guess, or where no user needs it", chanceFindings),
     ]
   }

@@ -14,10 +14,13 @@ package struct StackInterface: Sendable {
   var brokenEntryPoints: [String] = []
   /// For each service, the port on which each other service, and each of its own settings, expects it.
   var ports: SortedMap<String, SortedMap<String, String>> = [:]
+  /// The services whose tasks kept running. A baseline has no command that would show it. Nil before format 3.
+  var runningServices: [String]?
 
   init() {}
 
   init(of plan: ExperimentPlan, runs: [ScenarioResult]) {
+    runningServices = Set(runs.flatMap(\.services).map(\.name)).sorted()
     let measured = Set(runs.flatMap(\.ports).map(\.name))
     let working = plan.probes.filter { measured.contains($0.name) }
     for probe in working { entryPoints[probe.name] = probe.routedTo ?? probe.service }

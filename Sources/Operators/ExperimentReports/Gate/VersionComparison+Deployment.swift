@@ -10,26 +10,11 @@ import SwarmModel
 
 /// Whether deploying the new version over the old one does harm.
 extension VersionComparison {
-  mutating func addLostFiles(_ paths: [String]) {
-    for path in paths { addRefusal("open \(path): no such file or directory") }
-  }
-
-  private mutating func addRefusal(_ message: String) {
-    let place = pair.new.location(ofDockerError: message)
-    let advice =
-      message.includes("only updates to Labels") ? " Give it a new name, since its content cannot change." : ""
-    add(.init(kind: "refused", service: "", text: "`docker stack deploy` fails: \(message) (\(place)).\(advice)"))
-  }
-
   mutating func addHarmOfDeployment(simulate: PlanSimulator) throws(ExperimentError) {
-    var plan = try pair.makeRehearsal()
-    let run = simulate([SeededPlan(plan, seed: report.seeds[0])])[0][0]
-    guard let changes = run.changes else {
-      return result.notes.append(
-        "The deployment over the previous version was not tried: \(run.inconclusiveReason ?? "").")
+    guard case (var plan, let run)? = try rehearseDeployment(simulate: simulate), let changes = run.changes else {
+      return
     }
     changedObjects = changes.objects
-    if let error = changes.commandError { return addRefusal(error) }
     var losses = run.intolerableLosses(in: plan, isDryRun: true).filter { pair.new.services.contains($0.service) }
     if !losses.isEmpty {
       // What any update of the old version does is no harm of this change.
@@ -81,6 +66,25 @@ extension VersionComparison {
     if pair.newNames[loss.detail] != nil { return true }
     // A service that has left the stack may go on in another one, which an external network reaches.
     return caller.networks == caller.privateNetworks && pair.oldGuesses[loss.service].needs.contains(loss.detail)
+  }
+
+  /// Both versions are read with the same variables, so one that has taken the place of another has lost its value.
+  mutating func addUnsetVariables() {
+    for variable in pair.unsetVariables {
+      let (name, service) = (variable.name, variable.service)
+      guard let predecessor = variable.predecessor else {
+        if !variable.hasDefault { result.unknowns.append("whether the deployment sets \(name), which \(service) uses") }
+        continue
+      }
+      if variable.changesService {
+        let value = variable.hasDefault ? "its default" : "an empty value"
+        let text = "\(name) is not set, so \(service) gets \(value) in place of \(predecessor)."
+        add(.init(kind: "variable", service: service, object: name, text: text))
+      } else {
+        let text = "\(service) now uses \(name), which is not set. Did you mean \(predecessor)?"
+        result.doubts.append(.init(kind: "variable", service: service, object: name, text: text))
+      }
+    }
   }
 
   /// Finds the calls that the stand-ins would not miss: to a service that nobody reaches, and to another port.

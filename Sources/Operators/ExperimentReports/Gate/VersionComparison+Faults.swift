@@ -6,6 +6,7 @@ import ImageCatalog
 import Scenarios
 import ServiceReading
 import SimBase
+import SwarmManager
 import SwarmModel
 import World
 
@@ -80,7 +81,7 @@ extension VersionComparison {
       let text = "\(group.title), \(loss.text).\(loss.kind.isTimed ? was : "")"
       switch judge(loss, in: group, earlier: earlier, better: better) {
       case .excused: if listedServices.insert(loss.service).inserted { result.chanceFindings.append(text) }
-      case .traded(let gain): result.trades.append("\(text) Before, \(gain).")
+      case .traded(let gain): result.trades.append("\(text) In return, this no longer holds: \(gain).")
       case .worse:
         let findings = run.findings.filter { $0.service == loss.service && $0.isWeakness }
         let new = findings.first { finding in !earlier.contains { $0.findings.contains(where: finding.hasSameCause) } }
@@ -183,19 +184,19 @@ extension VersionComparison {
       pair.new.cluster.taskCount(of: old) > pair.new.cluster.taskCount(of: new),
       pair.oldGuesses[old.name].isSingleWriter
     {
-      return .traded("\(new.name) ran several times, each with a state of its own")
+      return .traded("\(new.name) runs several times, each with a state of its own")
     }
     if loss.length != nil, old.healthCheckTolerance == nil, new.healthCheckTolerance != nil,
       new.replicas >= old.replicas
     {
-      return .traded("no health check noticed a task of \(new.name) that hangs")
+      return .traded("no health check notices a task of \(new.name) that hangs")
     }
     return isPlacedAnew && !group.keepsAllNodes ? judgeNewPlacement(of: new, after: old) : .worse
   }
 
   private func judgeNewPlacement(of new: StackService, after old: StackService) -> Judgement {
     if new.mounts.contains(where: { $0.scope == .node && !$0.source.hasSuffix(".sock") }) {
-      return .traded("\(new.name) could start on a node without its files")
+      return .traded("\(new.name) can start on a node without its files")
     }
     // How many nodes have a label is a guess, unless the user says so, or the label pins a store.
     let stores = pair.old.application.facts.values.map(\.service).filter { pair.old.application[$0.name].role.isStore }
@@ -208,12 +209,23 @@ extension VersionComparison {
   /// A new service has nothing to be compared with. It matters if it is a database that loses data, or if users who were
   /// served before now depend on it.
   private func mattersThoughNew(_ loss: Loss) -> Bool {
-    if loss.kind.isOfData, pair.new.application[loss.service].role == .database { return true }
+    if loss.kind.isOfData, pair.new.application[loss.service].role == .database, !mayBePinned(loss.service) {
+      return true
+    }
     let replacesAnother = pair.old.services.contains {
       pair.newNames[$0] == nil && pair.oldGuesses[$0].role == pair.new.application[loss.service].role
     }
     let probes = oldInterface.entryPoints.keys.compactMap { pair.new.probesByName[$0] }
     return !replacesAnother && probes.flatMap(pair.new.requiredServices).contains(loss.service)
+  }
+
+  /// In a swarm with one manager, `node.role == manager` is a pin. Their number may be only a guess.
+  private func mayBePinned(_ name: String) -> Bool {
+    guard !pair.new.spec.hasNodeCounts, pair.new.restore == nil, pair.new.application[name].storage == .node else {
+      return false
+    }
+    let constraints = pair.new.application.facts[name]?.service.constraints ?? []
+    return constraints.contains { $0.key == "node.role" && !$0.isSatisfied(byAttributeValue: "worker") }
   }
 }
 

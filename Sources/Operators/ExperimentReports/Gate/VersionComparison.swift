@@ -11,7 +11,7 @@ import SimBase
 /// `+Deployment` asks whether the one can be deployed over the other, and `+Faults` whether it loses more under faults.
 package struct VersionComparison {
   let report: ExperimentReport
-  let pair: StackPair
+  private(set) var pair: StackPair
   let oldInterface: StackInterface
   let newInterface: StackInterface
   /// The old version's runs, by the names of their scenarios.
@@ -22,9 +22,9 @@ package struct VersionComparison {
   var changedObjects: [ObjectChange] = []
   package internal(set) var result: GateResult = GateResult()
 
-  /// `stored` is what a baseline says of the old version. `isUntracked` returns whether git ignores a path.
+  /// `baseline` is where the old version comes from, unless that is git. `isUntracked` returns whether git ignores a path.
   package init(
-    of report: ExperimentReport, pair: StackPair, stored: StackInterface?, isUntracked: (String) -> Bool,
+    of report: ExperimentReport, pair: StackPair, baseline: Baseline?, isUntracked: (String) -> Bool,
     simulate: PlanSimulator
   ) throws(ExperimentError) {
     self.report = report
@@ -34,24 +34,32 @@ package struct VersionComparison {
     oldRuns = Self.run(
       pair.oldPlan(running: scenarios), seeds: comparesFaults ? report.seeds : [report.seeds[0]], simulate: simulate)
     let starts = oldRuns[FaultScenario.noFault.name] ?? []
-    oldInterface = stored ?? StackInterface(of: pair.old, runs: starts)
+    oldInterface = baseline?.interface ?? StackInterface(of: pair.old, runs: starts)
     newInterface = StackInterface(of: pair.new, runs: report.sections.flatMap(\.runs))
     result.hasNewBrokenEntryPoint = newInterface.hasNewBrokenEntryPoint(since: oldInterface)
 
     let hasOldStarted = starts.contains { $0.inconclusiveReason == nil }
-    addLostFiles(pair.lostFiles.filter { !isUntracked($0) })
-    addContradictions()
+    addLostFiles(pair.lostFiles.filter { !isUntracked($0.path) })
+    addUnsetVariables()
+    addContradictions(besidesThoseOf: baseline)
+    addStandInNotes()
     if let reason = report.startFailure {
       let text =
         "The stack no longer starts or answers: \(reason.replacing(/\.$/, with: "")) (\(pair.new.location(ofDockerError: reason)))."
-      if hasOldStarted || stored != nil { result.regressions.append(.init(service: "", text: text)) }
+      if hasOldStarted || baseline != nil { result.regressions.append(.init(service: "", text: text)) }
       return
+    }
+    // The old version has borrowed the new commands in place of its hidden ones, so one that ends has ended there too.
+    for name in baseline?.interface.runningServices ?? [] where hasStoppedRunning(name) {
+      self.pair.old.edits.plainStandIns[name] = [.command]
     }
     try addHarmOfDeployment(simulate: simulate)
     result.unknowns += pair.storesThatMayMove.map {
       "whether the new constraints of \($0) allow the node that has its data; --label NODE:KEY=VALUE settles that"
     }
     addLostEntryPoints()
+    for mistake in report.mistakenRoutes(besides: oldInterface.brokenEntryPoints) { add(mistake) }
+    addChangesOfUnprobedRoutes()
     addLostCalls()
     if !hasOldStarted {
       result.notes.append("The previous version does not start here, so its faults are not compared.")
@@ -73,7 +81,12 @@ package struct VersionComparison {
     if !result.regressions.contains(where: { $0.key == regression.key }) { result.regressions.append(regression) }
   }
 
-  private mutating func addContradictions() {
+  private func hasStoppedRunning(_ oldName: String) -> Bool {
+    guard let name = pair.newNames[oldName], pair.new.services.contains(name) else { return false }
+    return newInterface.runningServices?.contains(name) == false
+  }
+
+  private mutating func addContradictions(besidesThoseOf baseline: Baseline?) {
     let known = pair.old.findContradictions()
     let present = report.contradictions.map(\.contradiction)
     func isSame(_ old: Contradiction, _ new: Contradiction) -> Bool {
@@ -88,42 +101,13 @@ package struct VersionComparison {
       // A doubt that has become certain without a change of its service is a changed guess.
       let isUnchanged = pair.versions(of: name).map { $0.spec == $1.spec } == true
       if known.contains(where: { isSame($0, new) && ($0.isCertain || isUnchanged) }) { continue }
+      if baseline?.hasRecorded(new) == true { continue }
       add(.init(kind: new.cause.kind.rawValue, service: name, text: new.text))
     }
+    let doubtful = present.filter { new in !new.isCertain && !known.contains { isSame($0, new) } }
+    result.newWarnings = doubtful.map(\.text).filter { text in !result.regressions.contains { $0.text == text } }
     let cured = known.filter { old in old.isCertain && !present.contains { isSame(old, $0) } }
     result.improvements += cured.map { "No longer: " + $0.cause.evidence }
-  }
-
-  /// Finds the ports and routes that no longer answer. One may go with its service, or if users have another way to it.
-  private mutating func addLostEntryPoints() {
-    for (name, oldService) in oldInterface.entryPoints {
-      guard let service = pair.newNames[oldService], pair.new.services.contains(service),
-        pair.oldGuesses[oldService].isCritical
-      else { continue }
-      let old = EntryPoint(name, services: pair.old.application.facts.keys)
-      func entryPoints(_ names: [String]) -> [EntryPoint] {
-        names.map { EntryPoint($0, services: pair.new.application.facts.keys) }
-      }
-      let working = entryPoints(newInterface.entryPoints.keys)
-      if working.contains(where: old.isServed) { continue }
-      let isStillWritten = entryPoints(pair.new.probes.map(\.name)).contains(where: old.isServed)
-      let own = newInterface.entryPoints.filter { $0.value == service }.map(\.key)
-      let hasMoved = entryPoints(own.filter { !oldInterface.entryPoints.contains($0) }).contains {
-        $0.isRoute == old.isRoute
-      }
-      let others = newInterface.entryPoints.keys.compactMap { pair.new.probesByName[$0] }.filter {
-        $0.service != service
-      }
-      let isBehindAnother = others.flatMap(pair.new.requiredServices).contains(service)
-      let hasOtherWay = old.isRoute ? !own.isEmpty : isBehindAnother
-      let isSpare = pair.new.application[service].role.isStore || (hasOtherWay && !hasMoved)
-      let text = "The entry point \(name) of \(service) \(isStillWritten ? "no longer answers" : "is gone")."
-      if isSpare, !isStillWritten {
-        result.chanceFindings.append(text)
-      } else {
-        add(.init(kind: "entry-point", service: service, text: text))
-      }
-    }
   }
 
   /// Adds a service's changed settings, with their files and lines, to its first regression.
@@ -139,27 +123,5 @@ package struct VersionComparison {
       let rest = object.settings.count > changes.count ? ["and \(object.settings.count - changes.count) more"] : []
       if !changes.isEmpty { result.regressions[index].text += " Changed: \((changes + rest).joined(separator: "; "))." }
     }
-  }
-}
-
-/// The parts of a probe's name that users know.
-private struct EntryPoint {
-  /// Nil if the name begins with the service that publishes the port.
-  let host: Substring?
-  let port: Substring
-  let path: Substring
-
-  init(_ name: String, services: [String]) {
-    let start = name.prefix { $0 != ":" }
-    host = services.contains(String(start)) ? nil : start
-    port = name.dropFirst(start.count + 1).prefix(while: \.isNumber)
-    path = name.dropFirst(start.count + 1 + port.count)
-  }
-
-  var isRoute: Bool { host != nil || !path.isEmpty }
-
-  /// A route may move between a proxy's ports, as from HTTP to HTTPS.
-  func isServed(by other: EntryPoint) -> Bool {
-    isRoute ? other.isRoute && host == other.host && path == other.path : port == other.port
   }
 }

@@ -5,6 +5,9 @@ import SimBase
 /// sections.
 extension ExperimentReport {
   package var markdown: String {
+    if let comparisonAlone, verdict == .passed {
+      return (markdownLines(ofPass: comparisonAlone).joined(separator: "\n") + "\n").printable
+    }
     func markdownList(_ lines: [String]) -> String { lines.map { "- " + $0.markdownEscaped }.joined(separator: "\n") }
     func collapsibleSection(title: String, body: String) -> String {
       body.isEmpty ? "" : "<details><summary>\(title)</summary>\n\n\(body)\n\n</details>"
@@ -27,7 +30,9 @@ extension ExperimentReport {
       let isCode = !command.isEmpty && !command.contains("`")
       return "  " + markdownList([isCode ? "\(text)`\(command)`" : line])
     }
-    let lists: [String] = extraLists().map { "### \($0.title)\n\n" + markdownList($0.lines) }
+    let lists: [String] = extraLists(isBrief: comparisonAlone != nil).map {
+      "### \($0.title)\n\n" + markdownList($0.lines)
+    }
     let claims = answerGroups.map { "**\($0.heading.markdownEscaped)**\n\n" + markdownList(lines(of: $0)) }
     let named = comparison == nil ? markdownRows(of: comparisonTable) : []
     let blocks: [String] = [
@@ -36,7 +41,8 @@ extension ExperimentReport {
       dryRun?.specListing.markdown ?? "", lists.joined(separator: "\n\n"),
       entries.isEmpty ? "" : "### Causes",
       entries.joined(separator: "\n"), "**Measured:** " + measuredLine.markdownEscaped,
-      unmeasured.isEmpty ? "" : "**Not measured:**\n\n" + markdownList(unmeasured),
+      comparison.map(markdownFactLines)?.joined() ?? "",
+      unmeasured.isEmpty || comparison != nil ? "" : "**Not measured:**\n\n" + markdownList(unmeasured),
       collapsibleSection(
         title: "Results",
         body: rows.count > 2 ? rows.joined(separator: "\n") + "\n\n" + Self.tableNote.markdownEscaped : ""),

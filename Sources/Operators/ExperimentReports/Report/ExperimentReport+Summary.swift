@@ -40,6 +40,9 @@ extension ExperimentReport {
     case .failed where dryRun != nil: conclusion.summary
     case .failed where failedCount > 0:
       "Failed: \(failedCount) of \(formatCount(groups.count, noun: "expectation")) did not hold."
+    case .failed where comparison?.isFirstVersion == true: "Failed: the new stack cannot work."
+    case .passed where comparison?.isFirstVersion == true && startErrors.isEmpty:
+      "Passed: the stack is new, and it starts."
     case .failed where comparison != nil: "Failed: the stack is worse than \(comparison?.revision ?? "its baseline")."
     case .passed where comparison != nil:
       "Passed\(startErrors.isEmpty ? "" : ", although a service cannot start"): nothing is new or worse than \(comparison?.revision ?? "the baseline")."
@@ -81,11 +84,7 @@ extension ExperimentReport {
   /// inconclusive.
   var openingSentences: [String] {
     if let dryRun { return dryRun.overview + (dryRun.commandError == nil ? conclusion.reasons : []) }
-    if let comparison, verdict != .cannotTell {
-      if verdict == .failed { return comparison.regressions.prefix(Self.openingLimit).map(\.text) + comparison.notes }
-      let accepted = "The baseline accepts \(formatCount(comparison.acceptedCount, noun: "finding"))."
-      return startErrors + (comparison.revision == nil ? [accepted] : []) + comparison.notes
-    }
+    if let comparison { return openingSentences(of: comparison) }
     var seen: Set<String> = []
     let worst = noticedCauses.map(userImpactMessage).filter { seen.insert($0).inserted }
     let wrong = contradictions.filter(\.contradiction.isCertain).map(\.contradiction.cause.evidence)
@@ -196,6 +195,9 @@ extension ExperimentReport {
       footer += [verdictLine] + reasons + ["--format table has the causes, and what was assumed."]
       return Self.joined(answers + [footer])
     }
+    if let comparisonAlone, verdict == .passed {
+      return Self.joined([summaryLines(ofPass: comparisonAlone) { wrapLines($0) }])
+    }
     let lists = extraLists(isBrief: true).map {
       [$0.title + ":"] + $0.lines.flatMap { wrapLines($0, firstIndent: "- ") }
     }
@@ -218,7 +220,7 @@ extension ExperimentReport {
     }
     let opening = openingSentences.flatMap { wrapLines($0) }
     var blocks = claims.isEmpty ? [[verdictLine] + opening] : [[verdictLine], claims, opening]
-    let rows = comparisonTable
+    let rows = comparisonAlone == nil ? comparisonTable : []
     blocks.append(Self.alignedLines(of: rows) + (rows.isEmpty || seeds.count == 1 ? [] : [Self.comparisonNote]))
     blocks.append(
       entries.enumerated().flatMap { index, entry in
@@ -226,6 +228,13 @@ extension ExperimentReport {
           + entry.details.flatMap { wrapLines($0, firstIndent: "   ", indent: "   ") }
       })
     blocks += lists
+    // A command is not wrapped, so that it can be copied.
+    let worstRun = entries.first.flatMap { $0.cause.command.isEmpty ? nil : "Open the worst run: " + $0.cause.command }
+    if let comparisonAlone {
+      let closing = wrapLines(headline + " --format table has all figures and assumptions.")
+      let facts = factLines(of: comparisonAlone) { wrapLines($0) }
+      return Self.joined(blocks + [[worstRun].compactMap(\.self) + closing + facts])
+    }
     var footer = titledParagraph(
       "When a node came back", items: observationLines.map { String($0.dropLast()) }, maxItems: 3)
     footer += wrapLines("Measured: " + measuredLine) + titledParagraph("Not measured", items: unmeasured)
@@ -233,8 +242,6 @@ extension ExperimentReport {
       titledParagraph("Assumed", items: assumptions, maxItems: Self.assumptionLimit)
       + titledParagraph("Not covered", items: minorGaps, maxItems: 2)
     blocks.append(footer)
-    // A command is not wrapped, so that it can be copied.
-    let worstRun = entries.first.flatMap { $0.cause.command.isEmpty ? nil : "Open the worst run: " + $0.cause.command }
     let next =
       realPrograms != nil
       ? "--describe with --containers real prints the corrected description, and --format table has all figures."

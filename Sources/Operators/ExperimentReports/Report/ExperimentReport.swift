@@ -239,6 +239,7 @@ package struct ExperimentReport {
   func extraLists(isBrief: Bool = false) -> [(title: String, lines: [String])] {
     let own =
       dryRun.map { lists(of: $0, isBrief: isBrief) } ?? (realPrograms?.sections ?? []).map { ($0.title, $0.lines) }
+    if isBrief, let comparisonAlone { return comparisonAlone.lists(after: Self.openingLimit).filter { !$0.1.isEmpty } }
     let told = comparison == nil ? [] : breachesWithoutFault + (verdict == .passed ? startErrors : [])
     let warnings =
       (comparison?.lists(after: Self.openingLimit) ?? []) + [

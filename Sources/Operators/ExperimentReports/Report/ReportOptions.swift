@@ -14,7 +14,8 @@ package struct ReportOptions: ParsableArguments {
     case summary, table, markdown, json
   }
 
-  @Option(help: "The layout of the report. (default: summary, or table for an experiment without a terminal)")
+  @Option(
+    help: "The layout of the report. (default: summary, or table for an experiment without a terminal or a comparison)")
   var format: Format?
   @Flag(help: "Print JSON.") var json: Bool = false
   @Option(

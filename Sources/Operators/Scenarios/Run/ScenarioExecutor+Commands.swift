@@ -69,6 +69,7 @@ extension ScenarioExecutor {
     try successor.copyBindSources(to: backend)
     try successor.createExternalObjects(on: backend, at: manager)
     let host = successor.makeCLIHost(on: backend.makeEngineClient(at: manager))
+    for name in successor.servicesToRemoveFirst { try host.runDocker(["service", "rm", name]) }
     let hasFailed = successor.spec.stacks.contains { (try? host.deploy($0, prunes: true)) == nil }
     trackChanges(at: manager)
     tracker?.recordCommand(error: hasFailed ? host.lastError : nil)

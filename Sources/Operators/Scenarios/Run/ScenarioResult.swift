@@ -1,3 +1,4 @@
+import Applications
 import Causes
 import ExperimentPlanning
 import Harm
@@ -87,6 +88,8 @@ package struct ScenarioResult: Sendable, Archivable {
   package var skippedSteps: [String] = []
   /// The reason why the run is inconclusive; nil if it has a result.
   package var inconclusiveReason: String?
+  /// The service for which the stacks never became ready. It is not archived, because only a plan's own process asks.
+  package var startFailure: StartFailure?
   /// The scenario that was run in place of this one, as both lose nodes that are alike.
   package var likeScenario: String?
   package var window: Duration = .zero

@@ -192,9 +192,12 @@ package struct SteadyState: Sendable {
           isStuck || tasks.count(where: { !$0.error.isEmpty }) >= 4 && backend.now - began > .minutes(2)
             || backend.now - began > timeout
         else { continue }
-        throw .cannotTell(
+        let reason =
           "no steady state: \(name) has \(count.serving) of \(count.desired ?? 0) replicas: \(explainMissingReplicas(in: view, ofService: name))"
-            + backend.missingReplicaCauses(of: name).map { "\n  - " + $0.evidence }.joined())
+          + backend.missingReplicaCauses(of: name).map { "\n  - " + $0.evidence }.joined()
+        let isUnhealthy = Cause.Kind.all(inTaskError: view.lastError(of: name) ?? "").contains(.unhealthy)
+        let kind: StartFailure.Kind = isStuck ? .unplaced : isUnhealthy ? .unhealthy : .tasksEnd
+        throw .noStart(StartFailure(kind, of: name, reason: reason))
       }
       if services.isEmpty { throw .cannotTell("no steady state: the tasks of every service have ended") }
       if backend.now - began > timeout * 2 { throw .cannotTell("no steady state: replicas keep coming and going") }
@@ -215,7 +218,7 @@ package struct SteadyState: Sendable {
     switch cause {
     case .insufficientResources: "Give the nodes' real size with --cpus and --memory"
     case .maxReplicasPerNode, .hostPortInUse: "Give the cluster's real size with --workers"
-    case .missingPlugin: "A lab has no plugins: override that driver in a second file, -c override.yml"
+    case .missingPlugin: "Correct the driver's name, or override it in a second file, -c override.yml"
     case .unsatisfiedConstraints: "Give the nodes what it needs with --label, --managers and --workers"
     case .unhealthy: "If the real image passes its health check, describe it with --personas, or lower --startup"
     case .nonZeroExit: "If it is a reverse proxy, it needs its included files, and a service for each upstream"

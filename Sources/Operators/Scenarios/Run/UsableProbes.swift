@@ -70,9 +70,10 @@ struct UsableProbes {
     } else if acceptsFailures {
       unmeasured.append("\(probe.name) is not probed, as it fails before any fault: \(loss)")
     } else {
-      throw .cannotTell(
+      let reason =
         "no steady state: requests to \(probe.name) fail before any fault: \(loss). Check that the service listens on the "
-          + "port's target, or name other probes in an experiment file")
+        + "port's target, or name other probes in an experiment file"
+      throw .noStart(StartFailure(.requestsFail, of: probe.service, reason: reason))
     }
   }
 }

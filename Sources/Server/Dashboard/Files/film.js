@@ -1,4 +1,4 @@
-// A lab's history as the page holds it: frames (docs/reference/feed.md), and what can be read from them for any instant.
+// A lab's history as the page holds it: frames (docs/internals/feed.md), and what can be read from them for any instant.
 
 const rowKinds = ['nodes', 'members', 'services', 'tasks', 'networks', 'faults', 'links', 'obstacles', 'beliefs'];
 const mostFrames = 50_000;

@@ -3,7 +3,7 @@ import { el } from './dom.js';
 import { t } from './language.js';
 
 /**
- * @typedef {object} ManagerLog docs/reference/feed.md describes the fields.
+ * @typedef {object} ManagerLog docs/internals/feed.md describes the fields.
  * @property {string} manager
  * @property {boolean} [isStopped] Whether the manager does not run.
  * @property {number} lastIndex

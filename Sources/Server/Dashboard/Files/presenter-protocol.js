@@ -1,4 +1,4 @@
-// The recorded timers and messages (docs/reference/feed.md), indexed by time. All times are virtual milliseconds.
+// The recorded timers and messages (docs/internals/feed.md), indexed by time. All times are virtual milliseconds.
 import { countUpTo } from './film.js';
 
 const protocolRecordLimit = 200_000;

@@ -1,0 +1,90 @@
+import Applications
+import DockerCLI
+import OSSupport
+import ServiceReading
+import SimBase
+
+/// The user's `git`, in one folder. It is asked only to read.
+struct Git {
+  let folder: String
+  /// Whether `GIT_DIR` and its relatives apply. git sets them for a hook, where they are right only in the hook's folder.
+  private var obeysEnvironment: Bool = false
+
+  private static let repositoryVariables: [String] = ["GIT_DIR", "GIT_WORK_TREE", "GIT_COMMON_DIR", "GIT_INDEX_FILE"]
+
+  init(folder: String) { self.folder = folder }
+
+  /// Finds the root of a folder's repository. For a folder in a submodule, that is the repository in which the user works.
+  init(repositoryOf folder: String, workingDirectory: String) throws(ExperimentError) {
+    var start = Git(folder: folder)
+    start.obeysEnvironment = start.firstLine(["rev-parse", "--show-toplevel"]) == nil
+    let root = try start.list(["rev-parse", "--show-toplevel"]).first ?? folder
+    let here = Files.resolvingSymlinks(workingDirectory)
+    var outer: String? = root
+    while let candidate = outer, !here.isWithin(folder: candidate) {
+      outer = Git(folder: candidate).firstLine(["rev-parse", "--show-superproject-working-tree"])
+    }
+    self.folder = outer ?? root
+    obeysEnvironment = start.obeysEnvironment
+  }
+
+  /// Returns git's output, or throws its message.
+  func run(_ arguments: [String]) throws(ExperimentError) -> [UInt8] {
+    let clearing: [String] = obeysEnvironment ? [] : Self.repositoryVariables.flatMap { ["-u", $0] }
+    let result: (hasSucceeded: Bool, output: [UInt8])
+    do {
+      result = try ChildProcess.run(
+        ["/usr/bin/env"] + clearing + ["git", "--no-optional-locks", "-C", folder] + arguments)
+    } catch { throw .cannotTell("\(error)") }
+    if result.hasSucceeded { return result.output }
+    throw .badInput(
+      "--against needs git, and a stack in a repository: " + String(decoding: result.output, as: UTF8.self).trimmed())
+  }
+
+  /// Returns the parts of git's output.
+  func list(_ arguments: [String], separator: Unicode.Scalar = "\n") throws(ExperimentError) -> [String] {
+    try run(arguments).split(separator: UInt8(ascii: separator)).map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  /// Returns nil if git fails, or prints nothing.
+  func firstLine(_ arguments: [String]) -> String? { (try? list(arguments))?.first }
+
+  /// Asks in the path's nearest folder, since git refuses a path that leads through a link or into a submodule.
+  func ignores(_ path: String) -> Bool {
+    var parent = cleanPath(path + "/..")
+    while parent != "/", !Files.exists(parent) { parent = cleanPath(parent + "/..") }
+    var git = Git(folder: parent)
+    git.obeysEnvironment = obeysEnvironment
+    return (try? git.run(["check-ignore", "--quiet", "--", "./" + path.dropFirst(parent.count)])) != nil
+  }
+
+  /// Returns the commit or tree that `--against` means, and a sentence if that is not simply the one that it names.
+  func resolve(_ revision: String) throws(ExperimentError) -> (id: String, note: String?) {
+    func id(as kind: String) -> String? { firstLine(["rev-parse", "--verify", "\(revision)^{\(kind)}"]) }
+    guard !revision.hasPrefix("-"), let tip = id(as: "commit") ?? id(as: "tree") else {
+      let remedy = isShallow ? Self.shallowRemedy : "Name a commit, tag or branch, such as HEAD~1, and fetch it first."
+      throw .badInput("--against \(revision): git does not know this revision. \(remedy)")
+    }
+    let reference = firstLine(["rev-parse", "--symbolic-full-name", revision]) ?? ""
+    guard ["refs/heads/", "refs/remotes/"].contains(where: reference.hasPrefix) else { return (tip, nil) }
+    // During a merge, the work tree has the commits of both sides.
+    let merged = firstLine(["rev-parse", "--verify", "MERGE_HEAD"]).map { [$0] } ?? []
+    guard let base = firstLine(["merge-base", tip, "HEAD"] + merged) else {
+      let remedy = isShallow ? " " + Self.shallowRemedy : ""
+      return (tip, "git finds no merge base with \(revision), so its newest commit is the previous version." + remedy)
+    }
+    return (base, base == tip ? nil : "\(revision) has moved on, so the merge base \(base.prefix(8)) is compared.")
+  }
+
+  private var isShallow: Bool { firstLine(["rev-parse", "--is-shallow-repository"]) == "true" }
+
+  private static let shallowRemedy: String =
+    "This is a shallow clone: run `git fetch --unshallow`, or check out with `fetch-depth: 0` on GitHub or `GIT_DEPTH: 0` on GitLab."
+
+  /// Returns the keys of the `Swarmlab-Accept:` lines in the messages of the commits since this one.
+  func acceptedKeys(since commit: String) -> [String] {
+    let lines = (try? list(["log", "--format=%B", commit + "..HEAD", "--"])) ?? []
+    let values = lines.compactMap { $0.splitOnce(":") }.filter { $0.before.trimmed().lowercased() == "swarmlab-accept" }
+    return values.flatMap { $0.after.split { $0.isWhitespace || $0 == "," }.map(String.init) }
+  }
+}

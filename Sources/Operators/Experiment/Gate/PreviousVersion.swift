@@ -1,0 +1,154 @@
+import Applications
+import DockerCLI
+import ExperimentPlanning
+import OSSupport
+import SimBase
+import Timeline
+import YAML
+
+/// Finds in git the version of a stack with which `--against` compares it.
+struct PreviousVersion {
+  enum Outcome {
+    case found(StackPair)
+    /// git shows that there was no such stack, or it had no service that runs.
+    case new
+    /// The sentence says why it cannot be read, and what to do.
+    case unreadable(String)
+  }
+
+  private(set) var outcome: Outcome = .new
+  /// Sentences on what is compared.
+  private(set) var notes: [String] = []
+  /// The keys that commit messages have accepted since that version.
+  private(set) var acceptedKeys: [String] = []
+
+  private let name: String
+  private let plan: ExperimentPlan
+  private let input: ExperimentInputReader
+  private let git: Git
+
+  /// How many earlier versions are tried if docker refuses the one that was named.
+  private static let searchLimit: Int = 20
+
+  init(_ name: String, of plan: ExperimentPlan, in git: Git, reading input: ExperimentInputReader)
+    throws(ExperimentError)
+  {
+    self.name = name
+    self.plan = plan
+    self.input = input
+    self.git = git
+    let (commit, note) = try git.resolve(name)
+    acceptedKeys = git.acceptedKeys(since: commit)
+    let version = try read(commit)
+    notes = [note].compactMap(\.self) + version.notes
+    if version.stacks.isEmpty { return }
+    var refusal: String?
+    do { outcome = .found(try pair(with: version)) } catch {
+      guard case .badInput(let reason) = error else {
+        notes.append("No service of \(name) keeps running.")
+        return
+      }
+      refusal = String(reason.prefix { $0 != "\n" }.split(separator: ". ").first ?? "")
+    }
+    if let submodule = version.files.neededSubmodule {
+      let path = version.files.pathInRepository(of: submodule)
+      outcome = .unreadable(
+        "This clone lacks the commit that the submodule \(path) had in \(name). "
+          + "Run `git submodule update --init`, and fetch the submodule's whole history.")
+    } else if let refusal {
+      try findDeployableVersion(before: commit, version, refusal: refusal)
+    }
+  }
+
+  /// A version that docker refuses was never deployed, so an earlier one still runs.
+  private mutating func findDeployableVersion(before commit: String, _ refused: Version, refusal: String)
+    throws(ExperimentError)
+  {
+    let paths = refused.stacks.flatMap(\.files).map(input.absolutePath)
+    let texts = paths.compactMap { try? ExperimentInputReader(refused.files, otherwise: input).readUnicodeText($0) }
+    let lacking = plan.variablesThatAreNotSet(onlyUsedIn: texts, reading: input)
+    if !lacking.isEmpty {
+      let remedy = "It may need \(lacking.englishList): add --env NAME=VALUE."
+      outcome = .unreadable("The stack of \(name) cannot be read: \(refusal). \(remedy)")
+      return
+    }
+    let listing = ["rev-list", "--first-parent", "--max-count=\(Self.searchLimit + 1)", commit, "--"]
+    let history = (try? git.list(listing + paths.map(refused.files.pathInRepository))) ?? []
+    for earlier in history.dropFirst() {
+      let version = try read(earlier)
+      guard !version.stacks.isEmpty, let pair = try? pair(with: version), version.files.neededSubmodule == nil else {
+        continue
+      }
+      outcome = .found(pair)
+      acceptedKeys = git.acceptedKeys(since: earlier)
+      return notes.append("docker refuses the stack of \(name), so that of \(earlier.prefix(8)) is compared.")
+    }
+    outcome = .unreadable(
+      "The stack of \(name) cannot be read: \(refusal). Name the revision that is deployed with --against.")
+  }
+
+  private struct Version {
+    let files: GitRevision
+    /// The stacks that the commit has, with the paths that their files had.
+    var stacks: [ExperimentSpec.Stack] = []
+    var notes: [String] = []
+  }
+
+  private func pair(with version: Version) throws(ExperimentError) -> StackPair {
+    try StackPair(plan, after: version.stacks, reading: ExperimentInputReader(version.files, otherwise: input))
+  }
+
+  private func read(_ commit: String) throws(ExperimentError) -> Version {
+    let spec = plan.spec
+    var version = Version(files: try GitRevision(commit, in: git))
+    let shared = [spec.imageLock, spec.personas].compactMap(\.self) + spec.laterStacks.flatMap(\.files)
+    version.files.sharedPaths = shared.filter { !spec.stacks.flatMap(\.files).contains($0) }.map(input.absolutePath)
+    for stack in spec.stacks {
+      let origins = stack.files.map { origin(of: $0, in: version.files) }
+      if origins.allSatisfy({ $0 == .untracked }) {
+        throw .badInput(
+          "--against \(name): git does not track \(stack.files[0]), so no revision has it. Use --write-baseline and --baseline."
+        )
+      }
+      var paths: [String] = []
+      for (path, origin) in zip(stack.files, origins) {
+        switch origin {
+        case .samePath, .untracked: paths.append(path)
+        case .added: version.notes.append("\(path) is new: \(name) does not have it.")
+        case .renamed(let old):
+          paths.append(pathAsTyped(of: old))
+          version.notes.append("\(path) was \(version.files.pathInRepository(of: old)).")
+        }
+      }
+      let isNew = origins.allSatisfy { $0 == .added || $0 == .untracked }
+      if !isNew { version.stacks.append(.init(name: stack.name, files: paths)) }
+    }
+    return version
+  }
+
+  /// Relative bind mounts start at the stack file's folder, so both versions must reach it through the same links.
+  private func pathAsTyped(of real: String) -> String {
+    var folder = input.absolutePath(plan.spec.stacks[0].files[0] + "/..")
+    while folder != "/", Files.resolvingSymlinks(folder) != git.folder { folder = cleanPath(folder + "/..") }
+    return folder == "/" ? real : folder + real.dropFirst(git.folder.count)
+  }
+
+  /// git misses the move of a file that was rewritten, or not yet added. A deleted one with most of its services shows it.
+  private func origin(of path: String, in revision: GitRevision) -> GitRevision.Origin {
+    let origin = revision.origin(of: input.absolutePath(path))
+    guard origin == .added else { return origin }
+    let services = Self.serviceKeys(in: path, reading: input)
+    let earlier = ExperimentInputReader(revision, otherwise: input)
+    let candidates = revision.deletedPaths.filter { $0.hasSuffix(".yml") || $0.hasSuffix(".yaml") }.map {
+      (path: $0, count: Self.serviceKeys(in: $0, reading: earlier).intersection(services).count)
+    }
+    guard let best = candidates.max(by: { $0.count < $1.count }), best.count * 2 > services.count else { return .added }
+    return .renamed(from: best.path)
+  }
+
+  private static func serviceKeys(in path: String, reading input: ExperimentInputReader) -> Set<String> {
+    guard let text = try? input.readUnicodeText(path) else { return [] }
+    let services = try? YAMLField.parseDocuments(of: text, file: path).first?["services"]?.pairs()
+    return Set((services ?? []).map(\.key))
+  }
+}
