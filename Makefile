@@ -2,7 +2,7 @@
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
 .PHONY: help setup check quick build install uninstall dist test test-slow test-integration test-release test-all fmt lint lint-scripts \
-  macos labs incidents released real backend browser screenshots walk kills clients registry packages chaos fuzz replay golden \
+  macos labs incidents verdicts released real backend browser screenshots walk kills clients registry packages chaos fuzz replay golden \
   bench bench-build bench-storage bench-rewind bench-class history proto docs compatibility record-release valgrind swiftbuild
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
@@ -66,7 +66,7 @@ lint-scripts:  ## lint shell, Python, JavaScript and the workflow, and check the
 macos:  ## type-check the sources and the tests for macOS, on Linux
 	@sh scripts/macos
 
-test-release: labs incidents released history chaos fuzz walk valgrind swiftbuild packages  ## long random tests, the optimised build and its packages
+test-release: labs incidents verdicts released history chaos fuzz walk valgrind swiftbuild packages  ## long random tests, the optimised build and its packages
 	@$(MAKE) --no-print-directory kills SWARMLAB=$(OPTIMISED)
 
 test-all: check lint-scripts test test-slow compatibility macos test-integration test-release  ## every suite
@@ -86,6 +86,9 @@ labs: build  ## test every lab and its exercises on five seeds
 
 incidents: build  ## generate, solve and explain incidents; ARGS="FIRST-SEED LAST-SEED"
 	@SWARMLAB=$(OPTIMISED) sh scripts/incidents $(or $(ARGS),1 200)
+
+verdicts:  ## compare plan and the gate with a lab on generated changes; ARGS=SEEDS
+	@ONLY=Application SWARMLAB_SEEDS=$(or $(ARGS),2000) sh scripts/unit --filter VerdictPropertyTests
 
 released: build  ## open the lab folders of earlier builds, and check that all is there
 	@sh scripts/released $(ARGS)

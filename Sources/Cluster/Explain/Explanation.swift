@@ -92,7 +92,8 @@ public struct Explanation {
     return examiner.diagnose { _ in false }.findings(about: subject).filter(\.isOpen).flatMap(\.withEffects).map {
       finding in
       // A cause has no quotes, and that of an exit refers to the log.
-      guard finding.cause.kind == .nonZeroExit, let line = finding.quotes.first?.lines.last else {
+      let log = finding.quotes.first { $0.words.contains("logs") }
+      guard finding.cause.kind == .nonZeroExit, let line = log?.lines.last else {
         return finding.cause
       }
       var cause = finding.cause

@@ -32,7 +32,20 @@ struct CallEnds {
   }
 
   /// What the ends agreed on, and no longer do.
-  var failure: Loss.CallFailure? { hasLostPort ? .wrongPort : failureOfLogin }
+  var failure: Loss.CallFailure? {
+    if hasLostPort { return .wrongPort }
+    return failureOfLogin ?? (hasLeftDatabase ? .otherDatabase : nil)
+  }
+
+  // MARK: The database
+
+  /// A store makes the database of its settings only at its first start, so a change at its end makes no new one.
+  private var hasLeftDatabase: Bool {
+    let asked = caller.map(\.databaseNames)
+    let made = callee.old.databaseNames
+    if asked.old.isDisjoint(with: made) || !asked.new.isDisjoint(with: made) { return false }
+    return !asked.new.isSubset(of: asked.old)
+  }
 
   // MARK: The port
 

@@ -51,6 +51,8 @@ package struct Loss: Sendable, Hashable, Archivable {
     case wrongPort, wrongPassword
     /// The two shared a password, and one of them now has another secret.
     case otherSecret
+    /// The caller asks for another database than the one that the store was made with.
+    case otherDatabase
   }
 
   /// A fact that no spec shows. If it holds, nothing is lost.
@@ -87,15 +89,18 @@ package struct Loss: Sendable, Hashable, Archivable {
   init(call failure: CallFailure, from caller: String, to callee: String) {
     self.init(.callFails, of: caller, detail: callee)
     callFailure = failure
-    if failure == .removed || failure == .otherSecret { premise = premiseOfCall }
+    if [.removed, .otherSecret, .otherDatabase].contains(failure) { premise = premiseOfCall }
   }
 
   /// What must hold for a failing call to do no harm; nil for any other loss. The user may vouch for it in any case.
   package var premiseOfCall: Premise? {
     guard let callFailure else { return nil }
     let fact =
-      callFailure == .otherSecret
-      ? "the secrets of \(service) and \(detail) hold the same password" : "\(service) works without \(detail)"
+      switch callFailure {
+      case .otherSecret: "the secrets of \(service) and \(detail) hold the same password"
+      case .otherDatabase: "\(detail) has the database that \(service) now asks for"
+      default: "\(service) works without \(detail)"
+      }
     return Premise(key: "without:\(service):\(detail)", fact: fact)
   }
 
@@ -141,6 +146,7 @@ package struct Loss: Sendable, Hashable, Archivable {
     case .neverReached: "\(service) calls \(detail), and shares no network with it"
     case .wrongPort: "\(service) calls \(detail) on a port on which that does not listen"
     case .wrongPassword: "\(service) and \(detail) no longer have the same password"
+    case .otherDatabase: "\(service) asks \(detail) for a database that it lacks"
     case .otherSecret: "\(service) and \(detail) no longer share the secret with their password"
     }
   }

@@ -38,6 +38,18 @@ extension ContainerSpec {
     return Set(names)
   }
 
+  /// The names of the databases that it asks for, or makes. Hidden ones are left out.
+  package var databaseNames: Set<String> {
+    let names = variables.compactMap { key, value -> String? in
+      if value.isEmpty || HiddenValue(value) != nil { return nil }
+      if value.includes("://") { return value.firstMatch(of: /:\/\/[^\s\/]+\/([\w-]+)(?:\?|$)/).map { String($0.1) } }
+      let words = SettingName(key).words
+      let subject = words.last == "name" ? words.dropLast().last : words.last
+      return ["db", "dbname", "database", "pgdatabase"].contains(subject) ? value : nil
+    }
+    return Set(names)
+  }
+
   /// Whether it is a database, which stores a password with its data and reads the setting only at its first start.
   package var keepsFirstPassword: Bool { profile?.application?.role == .database }
 }

@@ -57,14 +57,28 @@ import Testing
     #expect(result.lines == ["0", "merge base", "1", "0"])
   }
 
+  @Test func theRepairOfAFileIsNotBlamedForWhatItHadBefore() throws {
+    let result = try Command().script(
+      Self.prelude + """
+        echo 'services: {web: {image: nginx, ports: ["127.0.0.1:80:80"]}, db: null}' >deploy/s.yml; commit broken
+        echo 'services: {web: {image: nginx, ports: ["127.0.0.1:80:80"]}}' >deploy/s.yml
+        gate --against HEAD; said 'older than the commit'; gate --against HEAD~1
+        """)
+    #expect(result.lines == ["0", "older than the commit", "1"])
+  }
+
   @Test func aPreviousVersionThatCannotBeReadIsNoPass() throws {
     let result = try Command().script(
       Self.prelude + """
         cp deploy/s.yml ../good; echo 'services: {web: {image: "${IMAGE}"}}' >deploy/s.yml; commit variable
         cp ../good deploy/s.yml; gate --against HEAD; said 'may need IMAGE'
         gate --against HEAD --accept not-compared
+        commit good; mkdir ../outer; cd ../outer; git init -q
+        git -c protocol.file.allow=always submodule -q add ../repo inner; ln -s inner/deploy deploy; git add -A
+        git update-index --cacheinfo "160000,$(echo absent | git hash-object --stdin),inner"
+        git -c user.name=Test -c user.email=test@example.com commit -qm outer; gate --against HEAD; said 'submodule inner'
         """)
-    #expect(result.lines == ["2", "may need IMAGE", "0"])
+    #expect(result.lines == ["2", "may need IMAGE", "0", "2", "submodule inner"])
   }
 
   @Test(arguments: [
@@ -79,6 +93,15 @@ import Testing
         sed 's/80:80/81:80/' deploy/s.yml >../new; cp ../new deploy/s.yml; gate --against HEAD; said entry-point:s_web
         """)
     #expect(result.lines == ["1", "0", "plain stand-in", "1", "entry-point:s_web"])
+  }
+
+  @Test func aServiceThatNoLongerStartsIsQuoted() throws {
+    let result = try Command().script(
+      Self.prelude + """
+        echo 'services: {web: {image: nginx, command: [sh, -c, "echo Lost the plot; exit 3"]}}' >deploy/s.yml
+        gate --against HEAD; said 'is: Lost the plot'
+        """)
+    #expect(result.lines == ["1", "is: Lost the plot"])
   }
 
   @Test func theFirstRunPrintsTheSwarmsFactsInAShortPass() throws {

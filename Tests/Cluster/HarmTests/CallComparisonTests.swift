@@ -5,8 +5,8 @@ import Testing
 @Suite struct CallComparisonTests {
   private static let shop = """
     web example/web API_URL=http://api:3000/v1 ;
-    api example/api PORT=3000 DB_HOST=db DB_PORT=5432 DB_USER=shop DB_PASSWORD=one QUEUE=redis://:two@queue:6379 ;
-    db postgres:16 POSTGRES_PASSWORD=one ;
+    api example/api PORT=3000 DB_HOST=db DB_PORT=5432 DB_NAME=orders DB_USER=shop DB_PASSWORD=one QUEUE=redis://:two@queue:6379 ;
+    db postgres:16 POSTGRES_PASSWORD=one POSTGRES_DB=orders ;
     queue redis:7 redis-server --requirepass two ;
     mail example/mail MAIL_DB=records:3306 DB_PASSWORD_FILE=/run/secrets/key +first ;
     records mysql:8 MYSQL_ROOT_PASSWORD_FILE=/run/secrets/key +first
@@ -21,7 +21,9 @@ import Testing
     arguments: [
       ("DB_HOST=db", "DB_HOST=bd", .lostName, .fails), ("; db postgres", "; pg postgres", .lostName, .fails),
       ("postgres:16", "postgres:16 @other", .lostName, .fails),
-      ("; db postgres:16 POSTGRES_PASSWORD=one", "", .removed, .cannotTell),
+      ("; db postgres:16 POSTGRES_PASSWORD=one POSTGRES_DB=orders", "", .removed, .cannotTell),
+      ("DB_NAME=orders", "DB_NAME=sales", .otherDatabase, .cannotTell),
+      ("=orders", "=sales", .otherDatabase, .cannotTell),
       ("; db ", "; job example/job DB_HOST=db @other ; db ", .neverReached, .fails),
       ("; db ", "; job example/job DB_ADDR=db:5433 ; db ", .wrongPort, .fails),
       ("DB_PORT=5432", "DB_PORT=5433", .wrongPort, .fails), (" PORT=3000", " PORT=8080", .wrongPort, .fails),

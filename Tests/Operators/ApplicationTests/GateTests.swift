@@ -203,6 +203,17 @@ import Testing
     #expect(result.regressions.first?.text.includes(words) == true, "\(result.regressions.map(\.text))")
   }
 
+  @Test(arguments: [
+    ("routers.r.service=api@internal", [String]()), ("services.two.loadbalancer.server.port=81", ["s_web"]),
+  ])
+  func aNewRouteFailsIfItsOwnLabelsKeepItFromWorking(label: String, services: [String]) throws {
+    let labels = ["routers.r.rule=Host(`a.test`)", "services.one.loadbalancer.server.port=81", label]
+    let stack = "services: {web: {image: shop/web, deploy: {labels: []}}}"
+    let list = labels.map { "'traefik.http.\($0)'" }.joined(separator: ", ")
+    let result = try edit("[]", "[\(list)]", in: ["stack.yml": stack], Self.nodes + ["--fault", "kill-task s_web"])
+    #expect(result.regressions.map(\.service) == services)
+  }
+
   @Test func pinningAStoreIsATradeAndUnpinningItFails() throws {
     let loose = Self.shop.mapValues { $0.replacing("node.labels.disk == fast", with: "node.role == worker") }
     let fault = Self.nodes + ["--fault", "power-cut node-of(s_db.1)"]

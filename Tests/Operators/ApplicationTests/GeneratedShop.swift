@@ -13,6 +13,7 @@ struct GeneratedShop {
   enum Edit: CaseIterable {
     case newTags, renameStore, renameStoreAlone, renameStoreAndVolume, moveFolder, moveMountAndFolder, moveNode
     case wrongPort, dropAlias, newCallerWithoutNetwork, workerEnds, newPeriodicImage, newSecret
+    case moveRoute, moveRouteAndPort, dropSecret
   }
 
   private static let stores = [
@@ -39,6 +40,10 @@ struct GeneratedShop {
   private var periodicPatch = 1
   private var secret = "key1"
   private var work = "sleep 100d"
+  /// The port to which the proxy passes requests on, and that on which the API listens.
+  private var routedPort = 3000
+  private(set) var apiPort = 3000
+  private var hasSecret = true
 
   init(seed: UInt64, usesAlias: Bool) {
     var rng = SeededRNG(seed: seed, label: "shop")
@@ -73,18 +78,34 @@ struct GeneratedShop {
     case .workerEnds: work = "echo done"
     case .newPeriodicImage: periodicPatch += 1
     case .newSecret: secret = "key2"
+    case .moveRoute: routedPort += 1
+    case .moveRouteAndPort: (routedPort, apiPort) = (8000, 8000)
+    case .dropSecret: hasSecret = false
     }
   }
 
-  var files: [String: String] { ["stack.yml": yaml, "key": "one\n"] }
+  var routeFile: (name: String, text: String) {
+    ("site\(routedPort)", "server { resolver 127.0.0.11; location / { proxy_pass http://api:\(routedPort); } }")
+  }
+
+  var files: [String: String] { ["stack.yml": yaml, "key": "one\n", routeFile.name: routeFile.text + "\n"] }
 
   var yaml: String {
     let address = spelling.replacing("<host>", with: host).replacing("<port>", with: "\(port)")
     let export = "export: {image: 'example/export:1', environment: \(address), networks: [other]}"
+    let variables = "\(address.dropLast()), PORT: '\(apiPort)', KEY_FILE: /run/secrets/key}"
+    let secrets = hasSecret ? "{source: \(secret), target: key}" : ""
     return """
       services:
-        web: {image: "nginx:1.27.\(patch)", ports: ["80:80"]}
-        api: {image: "example/api:\(patch)", environment: \(address), secrets: [{source: \(secret), target: key}]}
+        web:
+          image: nginx:1.27.\(patch)
+          ports: ["80:80"]
+          configs: [{source: \(routeFile.name), target: /etc/nginx/conf.d/default.conf}]
+        api:
+          image: example/api:\(patch)
+          environment: \(variables)
+          secrets: [\(secrets)]
+          deploy: {update_config: {order: start-first}}  # nginx does not start while the name has no task.
         \(callers.contains("export") ? export : "")
         worker: {image: alpine, command: \(work), deploy: {restart_policy: {condition: on-failure}}}
         tidy: {image: "alpine:3.20.\(periodicPatch)", command: echo tidy, deploy: {restart_policy: {delay: 10m}}}
@@ -96,6 +117,7 @@ struct GeneratedShop {
           networks: {default: {aliases: [\(alias ?? "")]}}
           deploy: {placement: {constraints: [node.hostname==\(node)]}}
       networks: {other: {}}
+      configs: {\(routeFile.name): {file: \(routeFile.name)}}
       volumes: {\(volume): {}}
       secrets: {\(secret): {file: key}}
       """

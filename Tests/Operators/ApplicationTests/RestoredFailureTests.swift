@@ -55,6 +55,20 @@ import Testing
     for entry in cases { #expect(try swarm.isRunning(entry.name), "\(entry.name)") }
   }
 
+  @Test(
+    "a periodic job fails only if it has not completed since", arguments: [(30, true), (300, false)] as [(Int64, Bool)])
+  mutating func periodicJobRecovers(age: Int64, hasRecovered: Bool) throws {
+    let template: JSON = ["RestartPolicy": ["Condition": "any", "Delay": 120_000_000_000]]
+    capture.addService("report", tasks: ["1 a ready ready"], template: template)
+    capture.addFailure(of: "report", on: "a", .nonZeroExit, exitCode: 1, age: 150)
+    capture.history.append([
+      "ID": "done", "ServiceID": "report", "Slot": 1, "NodeID": "a", "DesiredState": "shutdown",
+      "CreatedAt": TestCapture.time(age), "Status": ["State": "complete", "Timestamp": TestCapture.time(age)],
+    ])
+    let history = try #require(RestoredTestSwarm(capture).plan.restore?.services.first?.history)
+    #expect(history.failures.isEmpty == hasRecovered)
+  }
+
   @Test("a missing bind source is missing on its node, and creating it there ends the failure")
   mutating func creatingFolderHelps() throws {
     capture.addService(

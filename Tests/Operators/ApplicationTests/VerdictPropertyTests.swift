@@ -1,4 +1,5 @@
 import Foundation
+import Scenarios
 import SimBase
 import Simulation
 import Testing
@@ -8,7 +9,7 @@ import Testing
 @testable import Explain
 
 /// Asks `plan` and the gate about generated edits, and then deploys them. The truth is what the lab's containers show:
-/// a marker file in the data folder, a connection from each caller, and the worker's process.
+/// a marker file in the data folder, a connection from each caller, the proxy's route, the secret and the worker's process.
 @Suite struct VerdictPropertyTests {
   private static let edits = GeneratedShop.Edit.allCases
   private static let seedCount = ProcessInfo.processInfo.environment["SWARMLAB_SEEDS"].flatMap(Int.init) ?? edits.count
@@ -23,6 +24,11 @@ import Testing
 
   private func isWhole(_ shop: GeneratedShop, in lab: inout PlannedLab) -> Bool {
     let call = "docker run --rm --network container:$id busybox nc -z -w 3 \(shop.host) \(shop.port)"
+    // A stand-in listens on every port, so the proxy's config must name the API's own.
+    let route = "docker exec $id grep -q api:\(shop.apiPort) /etc/nginx/conf.d/default.conf"
+    guard succeeds(route, at: "web", in: &lab),
+      succeeds("docker exec $id test -e /run/secrets/key", at: "api", in: &lab)
+    else { return false }
     return succeeds("docker exec $id test -e \(shop.folder)/marker", at: shop.storeName, in: &lab)
       && succeeds("true", at: "worker", in: &lab) && shop.callers.allSatisfy { succeeds(call, at: $0, in: &lab) }
   }
@@ -45,16 +51,22 @@ import Testing
     let old = GeneratedShop(seed: UInt64(seed), usesAlias: edit == .dropAlias)
     var new = old
     new.apply(edit)
-    var lab = try PlannedLab(deploying: old.yaml, files: ["key": "one"], seed: UInt64(seed))
+    var lab = try PlannedLab(
+      deploying: old.yaml, files: ["key": "one", old.routeFile.name: old.routeFile.text], seed: UInt64(seed))
     try #require(succeeds("docker exec $id touch \(old.folder)/marker", at: old.storeName, in: &lab))
     try #require(isWhole(old, in: &lab))
 
-    let plan = try lab.plan("--max-outage 1m stack deploy --prune -c stack.yml s", files: new.files)
+    let command = "--max-outage 1m stack deploy --prune -c stack.yml s"
+    // Only the real program misses its secret.
+    let plan = try lab.plan(command, files: new.files, asRealSwarm: edit == .dropSecret)
     let regressions = try gate(new, after: old).regressions.map(\.text)
+    try lab.run("echo '\(new.routeFile.text)' >/\(new.routeFile.name)")
     try lab.run("cat >/s.yml <<'END'\n\(new.yaml)\nEND\ndocker stack deploy -d --prune -c /s.yml s")
     lab.simulation.advance(by: .minutes(2))
     let isHarmless = isWhole(new, in: &lab)
     #expect(plan.verdict == (isHarmless ? .passed : .failed), "\(edit): \(plan.text)")
+    let touchesJob = plan.dryRun?.runs.flatMap(\.tasks).contains { $0.service == "s_tidy" }
+    #expect(touchesJob == false || edit == .newPeriodicImage)
     #expect(regressions.isEmpty == isHarmless, "\(edit): \(regressions)")
   }
 }

@@ -41,9 +41,8 @@ struct PreviousVersion {
     acceptedKeys = git.acceptedKeys(since: commit)
     let version = try read(commit)
     notes = [note].compactMap(\.self) + version.notes
-    if version.stacks.isEmpty { return }
     var refusal: String?
-    do { outcome = .found(try pair(with: version)) } catch {
+    do { if !version.stacks.isEmpty { outcome = .found(try pair(with: version)) } } catch {
       guard case .badInput(let reason) = error else {
         notes.append("No service of \(name) keeps running.")
         return
@@ -52,6 +51,7 @@ struct PreviousVersion {
     }
     if let submodule = version.files.neededSubmodule {
       let path = version.files.pathInRepository(of: submodule)
+      notes = []
       outcome = .unreadable(
         "This clone lacks the commit that the submodule \(path) had in \(name). "
           + "Run `git submodule update --init`, and fetch the submodule's whole history.")
@@ -76,9 +76,10 @@ struct PreviousVersion {
     let history = (try? git.list(listing + paths.map(refused.files.pathInRepository))) ?? []
     for earlier in history.dropFirst() {
       let version = try read(earlier)
-      guard !version.stacks.isEmpty, let pair = try? pair(with: version), version.files.neededSubmodule == nil else {
+      guard !version.stacks.isEmpty, var pair = try? pair(with: version), version.files.neededSubmodule == nil else {
         continue
       }
+      pair.servicesAsInNamedRevision = plan.services(writtenAsIn: texts)
       outcome = .found(pair)
       acceptedKeys = git.acceptedKeys(since: earlier)
       return notes.append("docker refuses the stack of \(name), so that of \(earlier.prefix(8)) is compared.")

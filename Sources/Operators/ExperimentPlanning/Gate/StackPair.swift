@@ -23,6 +23,8 @@ package struct StackPair {
   package let oldGuesses: ApplicationDescription
   /// For each old service that goes on, its new name. A service counts as renamed if it has the image of one that is gone.
   package let newNames: [String: String]
+  /// If `old` is earlier than the revision that the user named, the services that are written as in that revision.
+  package var servicesAsInNamedRevision: [String] = []
 
   package init(_ plan: ExperimentPlan, after stacks: [ExperimentSpec.Stack], reading input: ExperimentInputReader)
     throws(ExperimentError)

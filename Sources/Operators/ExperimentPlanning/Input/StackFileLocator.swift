@@ -49,6 +49,16 @@ extension ExperimentPlan {
     stackFileTexts.compactMap { try? YAMLField.parseDocuments(of: $1, file: $0).first }
   }
 
+  /// Returns the services whose entries in the stack files are the same in these texts.
+  package func services(writtenAsIn texts: [String]) -> [String] {
+    let sections = texts.compactMap { try? YAMLField.parseDocuments(of: $0, file: "").first?["services"] }
+    return services.filter { name in
+      let key = application.facts[existing: name].service.shortName
+      let others = sections.compactMap { $0[key] }.map { try? JSON($0.node) }
+      return !others.contains(nil) && others == stackFileEntries(of: name).map { try? JSON($0.field.node) }
+    }
+  }
+
   /// Returns a service's entry in each of its stack's files, as written, with the line of its name.
   func stackFileEntries(of name: String) -> [(field: YAMLField, line: Int)] {
     guard let service = application.facts[name]?.service else { return [] }

@@ -28,6 +28,7 @@ extension DryRunSummary {
       var fact = UnknownFact(
         key: doubt.key, subject: question, services: [doubt.service].compactMap { $0 }, ifSo: "the plan below holds",
         ifNot: doubt.consequence, check: doubt.check ?? "")
+      fact.evidentHarm = doubt.evidentHarm.map { "\(doubt.objectName) \($0)" }
       fact.checkPlace = doubt.check == nil ? "it on a test swarm" : "on a node of \(doubt.objectName)"
       return fact
     }

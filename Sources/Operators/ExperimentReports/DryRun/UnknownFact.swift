@@ -26,6 +26,8 @@ package struct UnknownFact {
   package var isDeciding: Bool = true
   /// False if neither case is worse than the swarm's present state.
   package var mayBreakThreshold: Bool = true
+  /// The harm that the specs themselves show, as a clause. It fails the plan, unless the user vouches for the fact.
+  var evidentHarm: String?
 
   package init(key: String, subject: String, services: [String], ifSo: String, ifNot: String, check: String) {
     self.key = key
@@ -45,7 +47,8 @@ package struct UnknownFact {
   /// Both outcomes, and then the steps that settle the fact.
   var lines: [String] {
     [
-      "It is not known whether \(subject). If so, \(ifSo). If not, \(ifNot).",
+      evidentHarm.map { "\($0). Unless it can cope with that, \(ifNot)." }
+        ?? "It is not known whether \(subject). If so, \(ifSo). If not, \(ifNot).",
       "Check\(checkPlace.isEmpty ? "" : " " + checkPlace)" + (check.isEmpty ? "." : ": " + check),
       "Then add: --assume \(assumption.shellWord)",
     ]
@@ -72,10 +75,19 @@ extension ExperimentReport {
     }
     if blocking.isEmpty || !hasThreshold { return }
     sections[0].decidingFacts = blocking.map { "it is not known whether " + $0.subject }
+    addEvidentHarm(of: blocking)
+  }
+
+  private mutating func addEvidentHarm(of facts: [UnknownFact]) {
+    for text in facts.compactMap(\.evidentHarm) where !sections[0].breachesBySeed.contains(where: { $0.text == text }) {
+      sections[0].breachesBySeed.append((text, seeds[0]))
+    }
   }
 
   /// Turns a failure into "cannot tell", because it does not happen if the deciding facts hold.
   package mutating func withdrawFailure() {
-    if !sections[0].decidingFacts.isEmpty { sections[0].breachesBySeed = [] }
+    if sections[0].decidingFacts.isEmpty { return }
+    let evident = (dryRun?.unknowns ?? []).compactMap(\.evidentHarm)
+    sections[0].breachesBySeed.removeAll { !evident.contains($0.text) }
   }
 }

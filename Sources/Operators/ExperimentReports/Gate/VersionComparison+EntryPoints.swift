@@ -60,7 +60,7 @@ extension ExperimentReport {
     let plan = plans[0]
     let broken = StackInterface(of: plan, runs: sections.flatMap(\.runs)).brokenEntryPoints
     return plan.probes.compactMap { probe in
-      guard broken.contains(probe.displayName), !known.contains(probe.displayName), plan.isCritical(probe),
+      guard broken.contains(probe.displayName), !known.contains(probe.displayName),
         let service = probe.routedTo, let mistake = plan.routerMistake(of: probe), mistake.isCertain
       else { return nil }
       let text = "The route \(probe.displayName) of \(service) does not answer: \(mistake.description)."

@@ -85,7 +85,7 @@ extension VersionComparison {
       case .worse:
         let findings = run.findings.filter { $0.service == loss.service && $0.isWeakness }
         let new = findings.first { finding in !earlier.contains { $0.findings.contains(where: finding.hasSameCause) } }
-        add(
+        addUnlessOlder(
           .init(
             kind: loss.kind.rawValue, service: loss.service, text: text, run: (index, run.seed),
             finding: new ?? findings.first))

@@ -36,7 +36,7 @@ extension VersionComparison {
     let advice =
       message.includes("only updates to Labels") ? " Give it a new name, since its content cannot change." : ""
     let text = "`docker stack deploy` fails: \(message) (\(place)).\(advice)"
-    add(.init(kind: GateResult.refusalKind, service: "", object: object ?? "stack", text: text))
+    addUnlessOlder(.init(kind: GateResult.refusalKind, service: "", object: object ?? "stack", text: text))
   }
 
   private mutating func addUntriedDeployment(reason: String) {

@@ -81,6 +81,14 @@ package struct VersionComparison {
     if !result.regressions.contains(where: { $0.key == regression.key }) { result.regressions.append(regression) }
   }
 
+  /// Adds a regression that does no lasting harm at once. The repair of a file is not blamed for one that the file had.
+  mutating func addUnlessOlder(_ regression: GateResult.Regression) {
+    guard pair.servicesAsInNamedRevision.contains(regression.object ?? regression.service) else {
+      return add(regression)
+    }
+    result.notes.append("This is older than the commit: " + regression.text)
+  }
+
   private func hasStoppedRunning(_ oldName: String) -> Bool {
     guard let name = pair.newNames[oldName], pair.new.services.contains(name) else { return false }
     return newInterface.runningServices?.contains(name) == false
@@ -102,7 +110,7 @@ package struct VersionComparison {
       let isUnchanged = pair.versions(of: name).map { $0.spec == $1.spec } == true
       if known.contains(where: { isSame($0, new) && ($0.isCertain || isUnchanged) }) { continue }
       if baseline?.hasRecorded(new) == true { continue }
-      add(.init(kind: new.cause.kind.rawValue, service: name, text: new.text))
+      addUnlessOlder(.init(kind: new.cause.kind.rawValue, service: name, text: new.text))
     }
     let doubtful = present.filter { new in !new.isCertain && !known.contains { isSame($0, new) } }
     result.newWarnings = doubtful.map(\.text).filter { text in !result.regressions.contains { $0.text == text } }

@@ -2,6 +2,7 @@ import Applications
 import Causes
 import ExperimentPlanning
 import Harm
+import ServiceReading
 import SimBase
 import SwarmManager
 import SwarmModel
@@ -127,6 +128,7 @@ struct SwarmChangeTracker {
         changes.lastingFailures[name] = tasks.first { $0.kind == .failing }?.reason ?? "its tasks end"
         continue
       }
+      if isRoutineRun(tasks, of: id) { continue }
       lastChange = max(lastChange, lastChanges[id] ?? .zero)
       changes.tasks += tasks
       if !tasks.isEmpty, comparison.wasUnstable, capturedKinds[name] == nil { changes.unstableServices.append(name) }
@@ -143,6 +145,15 @@ struct SwarmChangeTracker {
     changes.problems.sort { $0.subject.service < $1.subject.service }
     if hasSettled { changes.duration = lastChange }
     return changes
+  }
+
+  /// A periodic job goes on running without the command, unless that changes it or takes away its nodes.
+  private func isRoutineRun(_ tasks: [TaskChange], of id: ServiceID) -> Bool {
+    guard let spec = before.services[id]?.value.spec.value, spec == latest.services[id]?.value.spec.value else {
+      return false
+    }
+    if tasks.contains(where: { $0.kind == .unplaced || $0.kind == .failing }) { return false }
+    return ServiceLifetime(of: spec) == .periodic && withdrawnNodeIDs.isEmpty
   }
 
   private func problem(of service: Service, tasks: [TaskChange]) -> (kind: Cause.Kind, evidence: String)? {

@@ -1,5 +1,6 @@
 import Causes
 import Engine
+import ServiceReading
 import SimBase
 import SwarmModel
 import SwarmWorker
@@ -28,6 +29,7 @@ package struct ServiceFailure: Sendable {
       switch record.state {
       case .running: record.statusAge >= provingTime
       case .shutdown: record.hasStarted && record.lifetime >= provingTime && record.statusAge < last.statusAge
+      case .complete where ServiceLifetime(of: record.version.spec) == .periodic: record.statusAge < last.statusAge
       default: record.state == .complete && record.version.spec.mode.isJob
       }
     }
