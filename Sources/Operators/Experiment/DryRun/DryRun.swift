@@ -98,7 +98,7 @@ package struct DryRun {
       let other = try ExperimentPlan(changed, input)
       return makeReport(of: try runSeeds(seeds, of: other, simulate: simulate), plan: other)
     }
-    let unknowns = report.dryRun.map { otherUnknowns(of: $0) + $0.premisesOfLosses(in: plan.application) } ?? []
+    let unknowns = report.dryRun.map { otherUnknowns(of: $0) + $0.premisesOfLosses(in: plan) } ?? []
     let vouched = unknowns.map(\.key).filter { assumptions.covers($0) }
     report.dryRun?.assumedFacts = Set(vouched).union(survey?.vouchedKeys ?? []).sorted()
     report.add(unknowns.filter { !assumptions.covers($0.key) })

@@ -1,4 +1,5 @@
 import Applications
+import ExperimentPlanning
 import Harm
 import OSSupport
 import Scenarios
@@ -35,15 +36,16 @@ extension DryRunSummary {
   }
 
   /// An unknown fact for each loss that rests on a premise.
-  package func premisesOfLosses(in application: ApplicationDescription) -> [UnknownFact] {
-    worstLosses.filter { !application.ignored.contains($0.service) }.compactMap { loss in
+  package func premisesOfLosses(in plan: ExperimentPlan) -> [UnknownFact] {
+    let open = results.flatMap { ChangeAssessment(of: $0, in: plan, isDryRun: true).open }
+    return worstLosses.filter(open.contains).compactMap { loss in
       guard let premise = loss.premise else { return nil }
       var fact = UnknownFact(
         key: premise.key, subject: premise.fact, services: [loss.service], ifSo: "the plan below holds",
         ifNot: loss.text, check: "")
       fact.checkPlace = "its mounts on the nodes"
       if loss.kind != .callFails { return fact }
-      let evidence = application[loss.service].dependencies.first { $0.service == loss.detail }?.evidence
+      let evidence = plan.application[loss.service].dependencies.first { $0.service == loss.detail }?.evidence
       fact.subject += " (\(evidence ?? "a variable names it"))"
       fact.ifNot = "its work fails, although its tasks may keep running"
       fact.checkPlace = "it on a test swarm"

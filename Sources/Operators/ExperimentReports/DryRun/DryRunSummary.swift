@@ -15,7 +15,7 @@ package struct DryRunSummary {
   /// Whether the runs used copies of a lab, so that nothing had to be assumed.
   package let isLab: Bool
   package let runs: [SwarmChanges]
-  private let results: [ScenarioResult]
+  let results: [ScenarioResult]
   /// Whether the copies stand in for a real swarm, as those of a lab do if it was made from a capture.
   package var standsForRealSwarm: Bool = true
   /// The lines that say that docker points at another swarm than this one.

@@ -11,29 +11,16 @@ import SwarmModel
 /// Whether deploying the new version over the old one does harm.
 extension VersionComparison {
   mutating func addHarmOfDeployment(simulate: PlanSimulator) throws(ExperimentError) {
-    guard case (var plan, let run)? = try rehearseDeployment(simulate: simulate), let changes = run.changes else {
-      return
-    }
+    guard let (plan, run) = try rehearseDeployment(simulate: simulate), let changes = run.changes else { return }
     changedObjects = changes.objects
-    var losses = run.intolerableLosses(in: plan, isDryRun: true).filter { pair.new.services.contains($0.service) }
-    if !losses.isEmpty {
-      // What any update of the old version does is no harm of this change.
-      plan.scenarios = [FaultScenario(name: "update", steps: [.init(action: .update(nil))], isDryRun: true)]
-      losses = HarmRecord(losses).worse(than: simulate([SeededPlan(plan, seed: run.seed)])[0][0].harm)
-    }
-    // The new version is known to start, so only a task that was started before what it needs can have failed.
-    let early: [Loss.Kind] = [.tasksFail, .updatePaused, .updateRolledBack]
-    result.chanceFindings += run.descriptions(of: losses.filter { early.contains($0.kind) }).map {
-      "While deploying: \($0)."
-    }
-    for loss in losses.filter({ !early.contains($0.kind) }) + run.newLosses.filter(isLastingChange) {
+    let assessment = assess(run, of: plan, simulate: simulate)
+    result.chanceFindings += run.descriptions(of: assessment.incidental).map { "While deploying: \($0)." }
+    for loss in assessment.certain {
       let text = "Deployed over the previous version: \(run.descriptions(of: [loss])[0])."
       add(.init(kind: acceptedKind(of: loss), service: loss.service, text: text))
     }
-    // The stack's files tell whether a service needs one that is removed, or that it has never reached.
-    let open = run.newLosses.filter { ![.removed, .neverReached].contains($0.callFailure) }
-    for loss in open where pair.new.services.contains(loss.service) {
-      guard let premise = loss.premise, !pair.new.application.ignored.contains(loss.service) else { continue }
+    for loss in assessment.open {
+      guard let premise = loss.premise else { continue }
       let text = "It is not known whether \(premise.fact). If not, \(loss.text)."
       result.doubts.append(.init(kind: loss.kind.rawValue, service: loss.service, text: text))
     }
@@ -47,6 +34,15 @@ extension VersionComparison {
     addMisspeltConstraints()
   }
 
+  private func assess(_ run: ScenarioResult, of plan: ExperimentPlan, simulate: PlanSimulator) -> ChangeAssessment {
+    let evidence = ChangeAssessment.Evidence(startingServices: pair.new.services, isNeeded: isNeeded)
+    return ChangeAssessment(of: run, in: plan, evidence: evidence) {
+      var forced = plan
+      forced.scenarios = [FaultScenario(name: "update", steps: [.init(action: .update(nil))], isDryRun: true)]
+      return simulate([SeededPlan(forced, seed: run.seed)])[0][0].harm
+    }
+  }
+
   /// Returns the word by which users accept a loss. A contradiction that tells the same has that word already.
   private func acceptedKind(of loss: Loss) -> String {
     let told = result.regressions.filter { $0.service == loss.service }.compactMap(\.kind)
@@ -57,12 +53,11 @@ extension VersionComparison {
     }
   }
 
-  private func isLastingChange(_ loss: Loss) -> Bool {
-    guard pair.new.services.contains(loss.service), let caller = pair.versions(of: loss.service)?.new else {
+  private func isNeeded(_ loss: Loss) -> Bool {
+    guard let caller = pair.versions(of: loss.service)?.new else {
       return false
     }
     if loss.kind == .lessRecovery { return pair.new.application[loss.service].isCritical }
-    guard loss.callFailure == .removed || loss.callFailure == .lostName else { return false }
     if pair.newNames[loss.detail] != nil { return true }
     // A service that has left the stack may go on in another one, which an external network reaches.
     return caller.networks == caller.privateNetworks && pair.oldGuesses[loss.service].needs.contains(loss.detail)

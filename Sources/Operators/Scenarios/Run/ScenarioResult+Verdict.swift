@@ -35,22 +35,6 @@ extension ScenarioResult {
     return lines
   }
 
-  /// Returns the losses that no threshold allows.
-  ///
-  /// An experiment brings its own faults, so it measures what they take away against its thresholds, and only for the
-  /// services on which users depend. A plan's command must leave nothing broken.
-  package func intolerableLosses(in plan: ExperimentPlan, isDryRun: Bool) -> [Loss] {
-    newLosses.filter { loss in
-      let description = plan.application.services[loss.service]
-      guard loss.verdict == .fails, !plan.application.ignored.contains(loss.service) else { return false }
-      // That any other program is a single writer is only guessed from its volume.
-      if [.twoWriters, .dataSplit].contains(loss.kind), description?.role.isStore == false { return false }
-      if isDryRun { return true }
-      let outlastsFault = loss.kind.isOfData || [.updatePaused, .updateEndless].contains(loss.kind)
-      return outlastsFault && description?.isCritical != false
-    }
-  }
-
   /// Takes the user's word that the calls with some keys may fail, which makes their losses rest on that premise.
   package mutating func vouchForCalls(where isVouched: (_ key: String) -> Bool) {
     harm = HarmRecord(
