@@ -46,6 +46,17 @@ import Testing
     ).result
   }
 
+  @Test func aPinnedProgramThatMovesLeavesItsFolderBehind() throws {
+    let stack = """
+      services:
+        app: {image: shop/ledger:1, volumes: ["/opt/a:/books"], deploy: {placement: {constraints: [node.hostname==worker1]}}}
+      """
+    let lab = try PlannedLab(deploying: stack, folders: ["/opt/a"])
+    let moved = ["stack.yml": stack.replacing("worker1", with: "worker2")]
+    #expect(try lab.plan("--max-outage 1m stack deploy -c stack.yml s", files: moved).verdict == .failed)
+    #expect(try lab.plan("--max-outage 1m service update --force s_app").verdict == .passed)
+  }
+
   @Test(arguments: 0..<seedCount) func planAndTheGateFailExactlyTheEditsThatDoHarm(seed: Int) throws {
     let edit = Self.edits[seed % Self.edits.count]
     let old = GeneratedShop(seed: UInt64(seed), usesAlias: edit == .dropAlias)

@@ -162,7 +162,7 @@ extension StackPair {
 extension StackService {
   /// The node's folders to which a single, pinned task can write. Whatever their names, they are why it is pinned.
   /// Those beside the stack file are taken for its code.
-  fileprivate var foldersThatPinIt: [String] {
+  package var foldersThatPinIt: [String] {
     let isPinned = !requiredLabels.isEmpty || constraints.contains { $0.key == "node.hostname" && $0.op == .equal }
     guard isPinned, spec.mode == .replicated(replicas: 1) else { return [] }
     let binds = mounts.filter { $0.kind == .bind && !$0.readOnly && !$0.source.hasPrefix(folder + "/") }
