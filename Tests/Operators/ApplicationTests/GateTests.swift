@@ -131,14 +131,14 @@ import Testing
     #expect(result.regressions.map(\.key) == ["data-lost:s_db"])
   }
 
-  @Test(arguments: [("/opt/a:", "/opt/b:", true), (":/books", ":/data", true), ("ledger:1", "ledger:2", false)])
+  @Test(arguments: [("/opt/a:", "/opt/b:", true), (":/books", ":/data", true), ("ledger:1", "ledger:1.1", false)])
   func aPinnedProgramKeepsItsFolderWhateverThatIsCalled(old: String, new: String, losesData: Bool) throws {
     let stack = """
       services:
-        web: {image: shop/ledger:1, volumes: ["/opt/a:/books"], deploy: {placement: {constraints: [node.hostname==worker1]}}}
+        db: {image: shop/ledger:1, volumes: ["/opt/a:/books"], deploy: {placement: {constraints: [node.hostname==worker1]}}}
       """
-    let result = try edit(old, new, in: ["stack.yml": stack], Self.nodes + ["--fault", "kill-task s_web"])
-    #expect(result.regressions.map(\.key) == (losesData ? ["data-lost:s_web"] : []))
+    let result = try edit(old, new, in: ["stack.yml": stack], Self.nodes + ["--fault", "kill-task s_db"])
+    #expect(result.regressions.map(\.key) == (losesData ? ["data-lost:s_db"] : []))
   }
 
   @Test func aNewConfigNeedsItsFile() throws {

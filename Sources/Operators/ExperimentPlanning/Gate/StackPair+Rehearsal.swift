@@ -58,8 +58,8 @@ extension StackPair {
     description.evidence[.state] = FactSource(.stated, "both versions")
     // Data on no volume goes with every deployment, which is an old weakness.
     if description.storage == .task { description.state = .stateless }
-    let guess = oldGuesses[name]
-    if guess.role == .app, guess.state == .stateless, guess.evidence[.state]?.kind != .stated,
+    let guess = old.application.facts[name]?.descriptionWithoutName ?? oldGuesses[name]
+    if guess.role == .app, guess.state == .stateless, oldGuesses[name].evidence[.state]?.kind != .stated,
       let folders = old.application.facts[name]?.service.foldersThatPinIt, !folders.isEmpty
     {
       description.state = .data
