@@ -186,8 +186,7 @@ package struct ExperimentRunOptions: ParsableArguments {
   }
 
   private func write(_ report: ExperimentReport, in host: any CLIHost) throws {
-    let isBrief = host.isTerminal(.output) || options.pairs || gate.compares
-    try reports.write(report, defaultFormat: isBrief ? .summary : .table, in: host)
+    try reports.write(report, defaultFormat: host.isTerminal(.output) || options.pairs ? .summary : .table, in: host)
   }
 }
 

@@ -109,9 +109,9 @@ import Testing
       Self.prelude + """
         echo 'services: {web: {image: "nginx:$TAG", deploy: {placement: {constraints: [node.labels.web == yes]}}}}' >s.yml
         commit second; echo "x-note: ''" >>s.yml
-        swarmlab experiment -c s.yml -e TAG=1.27 --seeds 1 --against HEAD >../out; test "$(wc -l <../out)" -le 10
+        swarmlab experiment -c s.yml -e TAG=1.27 --seeds 1 --against HEAD --format summary >../out; test "$(wc -l <../out)" -le 10
         sed -n 's/^  //p' ../out | tee swarm.yml
-        swarmlab experiment swarm.yml --seeds 1 --against HEAD | grep -c -i guess || true
+        swarmlab experiment swarm.yml --seeds 1 --against HEAD --format summary | grep -c -i guess || true
         """)
     #expect(
       result.lines == [

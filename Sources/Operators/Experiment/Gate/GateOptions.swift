@@ -17,7 +17,6 @@ package struct GateOptions: ParsableArguments {
   var accept: [String] = []
 
   var baselinePath: String? { baseline ?? writeBaseline }
-  var compares: Bool { against != nil || baseline != nil }
   var isSet: Bool { against != nil || baselinePath != nil }
 
   /// The options on which the experiment's nodes depend.

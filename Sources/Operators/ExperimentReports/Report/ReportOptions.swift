@@ -15,7 +15,7 @@ package struct ReportOptions: ParsableArguments {
   }
 
   @Option(
-    help: "The layout of the report. (default: summary, or table for an experiment without a terminal or a comparison)")
+    help: "The layout of the report. (default: summary, or table for an experiment without a terminal)")
   var format: Format?
   @Flag(help: "Print JSON.") var json: Bool = false
   @Option(
