@@ -24,6 +24,9 @@ package struct ServiceDirectory: Sendable {
     }
   }
 
+  /// Returns whether a service has a name in lower case, on whichever network.
+  package func hasService(at host: String) -> Bool { servicesByHostName[host] != nil }
+
   /// Resolves a name in lower case. A service of the caller's own stack comes first.
   package func destination(of host: String, from caller: ServiceSpec) -> Destination {
     if caller.hasExtraHost(host) || caller.hostNames.contains(host) { return .local }

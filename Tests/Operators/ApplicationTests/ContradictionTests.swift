@@ -41,6 +41,17 @@ import Testing
     #expect(try contradictions(in: services) == expected)
   }
 
+  @Test("a name that another stack's service has may also be that of a machine outside the swarm")
+  func doubtsNameOfAnotherStack() throws {
+    let files = [
+      "stack.yml": "services: {api: {image: shop/api, environment: {DB_HOST: other_db}}}",
+      "other.yml": "services: {db: {image: postgres, \(Self.postgres)}}",
+    ]
+    let plan = try TestExperiment(file: "stacks: {s: [stack.yml], other: [other.yml]}", files: files).plan
+    #expect(plan.findContradictions().map(\.cause.kind.rawValue) == ["unknown-name"])
+    #expect(plan.findContradictions().allSatisfy { !$0.isCertain })
+  }
+
   @Test(
     "a store's data must be on its volume, and its image must start",
     arguments: [

@@ -1,6 +1,7 @@
 import EngineAPI
 import EngineTypes
 import ImageCatalog
+import ServiceReading
 import SimBase
 import SwarmModel
 import Testing
@@ -36,9 +37,12 @@ import Testing
   private func outcomes(from old: String, to new: String) throws -> [SettingJudge.Outcome] {
     try changes(from: old, to: new).map { change in
       guard case .byRule(let rule) = change.setting.judgement else { return .known }
+      var database = ServiceSpec()
+      database.annotations.name = "db"
       let judge = SettingJudge(
         change: change, name: "s_app", old: try spec(old), new: try spec(new),
-        description: ServiceDescription(role: old.includes("postgres") ? .database : .app), otherHostNames: ["db"],
+        description: ServiceDescription(role: old.includes("postgres") ? .database : .app),
+        others: ServiceDirectory([database]),
         sharedNetworks: ["s_a"], configText: { _ in "" })
       return judge.outcome(of: rule)
     }

@@ -49,12 +49,12 @@ struct SettingReview {
     let objectName = isService ? object.name : object.title
     let others = after.services.values.map(\.value.spec.value).filter { $0.name != object.name }
     let sharedNetworks = networkNames(of: others)
-    let hostNames = others.flatMap(\.hostNames)
+    let directory = ServiceDirectory(others)
     return object.settings.compactMap { change in
       guard case .byRule(let rule) = change.setting.judgement else { return nil }
       let judge = SettingJudge(
         change: change, name: objectName, old: old?.spec.value ?? ServiceSpec(), new: new?.spec.value ?? ServiceSpec(),
-        description: application[object.name], otherHostNames: Set(hostNames), sharedNetworks: sharedNetworks,
+        description: application[object.name], others: directory, sharedNetworks: sharedNetworks,
         configText: after.text(ofConfig:))
       var doubt = SettingDoubt(service: isService ? object.name : nil, objectName: objectName, change: change)
       switch isJoint(change, of: object.name) ? .minor : judge.outcome(of: rule) {

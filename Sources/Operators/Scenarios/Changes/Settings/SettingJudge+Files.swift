@@ -66,7 +66,7 @@ extension SettingJudge {
     if let error = newErrorOfGuessedProxy { return deciding("starts with its new \(key), despite `\(error)`") }
     let known = NamedAddress.all(in: configText(oldName))
     for call in NamedAddress.all(in: configText(newName))
-    where otherHostNames.contains(call.host) {
+    where others.hasService(at: call.host) {
       guard let port = call.port, !known.contains(call), known.contains(where: { $0.host == call.host }) else {
         continue
       }

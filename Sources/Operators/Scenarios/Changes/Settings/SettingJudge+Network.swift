@@ -1,4 +1,5 @@
 import EngineTypes
+import ServiceReading
 import SimBase
 import SwarmModel
 
@@ -20,7 +21,7 @@ extension SettingJudge {
   func judgeExtraHost() -> Outcome {
     if isRemoved { return outcome(of: .grant) }
     let names = change.setting.raw.split(separator: " ").dropFirst().map(String.init)
-    guard let hidden = names.first(where: { $0 == "localhost" || otherHostNames.contains($0) }) else { return .minor }
+    guard let hidden = names.first(where: { $0 == "localhost" || others.hasService(at: $0) }) else { return .minor }
     return deciding("works when extra_hosts gives \(hidden) another address")
   }
 

@@ -24,8 +24,8 @@ struct SettingJudge {
   let old: ServiceSpec
   let new: ServiceSpec
   let description: ServiceDescription
-  /// The names under which the other services are found.
-  let otherHostNames: Set<String>
+  /// The other services.
+  let others: ServiceDirectory
   /// The networks, by name, to which another service is attached as well.
   let sharedNetworks: Set<String>
   /// Returns the text of a config; empty if it is not known.
