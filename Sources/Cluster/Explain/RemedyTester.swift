@@ -98,10 +98,7 @@ struct RemedyTester {
     let present = LabHarmRecorder(start.world, swarm: swarm).record(at: start.world)
     let worse = trial.harm.worse(than: present)
     guard !worse.isEmpty, let untreated = run([], for: [goal])?.harm else { return worse }
-    // Without a quorum, nothing is known of the services, and none that was down can be told from a new loss.
-    if untreated.contains(.quorumLost, of: "") { return worse.filter(\.kind.isOfData) }
-    let failing = untreated.losses.filter { [.serviceDown, .tasksFail].contains($0.kind) }.map(\.service)
-    return HarmRecord(worse).worse(than: untreated).filter { $0.kind.isOfData || !failing.contains($0.service) }
+    return ChangeAssessment(of: worse, by: .remedy(untreated: untreated)).price
   }
 
   /// Returns the remedies that have commands, the cheapest first.

@@ -35,7 +35,7 @@ package struct CallComparison {
       let unnamed = otherCallees(caller.name).filter { gone.contains($0) && !named.contains($0) }
       return unnamed.map { Loss(call: .removed, from: caller.name, to: $0) }
     }
-    return calls.compactMap(loss(of:)) + ofGone
+    return calls.compactMap(loss(of:)) + ofGone + after.compactMap(lossOfHealthCheck(of:))
   }
 
   package var jointChanges: [JointChange] {
@@ -59,6 +59,18 @@ package struct CallComparison {
     guard let callee = call.callee else { return lossOfName(call) }
     let failure = ends(of: call).map(\.failure) ?? failure(ofNew: call)
     return failure.map { Loss(call: $0, from: call.caller.name, to: callee.name) }
+  }
+
+  /// A health check is a call from a container to itself.
+  private func lossOfHealthCheck(of service: ServiceSpec) -> Loss? {
+    guard let old = before.first(where: { $0.name == service.name })?.task.container,
+      let earlierPort = old.checkedPort, old.knownPorts.contains(earlierPort)
+    else { return nil }
+    guard let new = service.task.container, let port = new.checkedPort, !new.knownPorts.isEmpty else { return nil }
+    // A program may have a second port for its health, which a setting then names.
+    let published = service.endpoint?.ports.map(\.targetPort) ?? []
+    if (new.knownPorts + published).contains(port) || new.mentions(port: port) { return nil }
+    return Loss(call: .wrongPort, from: service.name, to: service.name)
   }
 
   /// Returns the earlier calls that a variable or config of the same service named.
@@ -101,10 +113,7 @@ package struct CallComparison {
   }
 
   private func isRenamed(_ old: ServiceSpec, to new: ServiceSpec) -> Bool {
-    if before.contains(where: { $0.name == new.name }) || after.contains(where: { $0.name == old.name }) {
-      return false
-    }
-    return old.task.container.map { new.task.container?.runsSameProgram(as: $0) == true } ?? false
+    new.isRenamed(from: old, before: before, after: after)
   }
 
   private func lossOfNewName(_ call: ServiceCall) -> Loss? {
@@ -121,10 +130,6 @@ package struct CallComparison {
 }
 
 extension Store {
-  fileprivate var specsWithReplicas: [ServiceSpec] {
-    services.values.map(\.value.spec.value).filter { $0.mode != .replicated(replicas: 0) }
-  }
-
   /// Returns the text of a config; empty if it is not known.
   package func text(ofConfig name: String) -> String {
     let config = configs.values.first { $0.value.annotations.name == name }

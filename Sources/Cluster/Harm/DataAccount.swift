@@ -118,7 +118,7 @@ struct DataAccount {
     }
     guard isMoved else { return nil }
     var loss = Loss(.dataLost, of: name)
-    loss.premise = Loss.Premise(key: "shared:" + path, fact: "\(path) is the same folder on every node")
+    loss.premise = Loss.Premise(shared: path)
     return loss
   }
 }

@@ -65,6 +65,7 @@ extension SwarmStateSnapshot {
   /// Returns how a service falls short of its spec. A task that is starting for the first time is not missing.
   fileprivate func shortage(of service: String, since start: SwarmStateSnapshot?) -> Loss? {
     guard let spec = specs[service]?.value else { return nil }
+    if let start, hasLostTimer(spec, since: start) { return Loss(.serviceDown, of: service) }
     let own = tasks(of: service)
     let mayEnd = own.contains { $0.state == .complete } && ServiceLifetime(of: spec).isMeantToEnd
     let endsOnPurpose = mayEnd && start?.showsLastingWork(of: spec) != true
@@ -100,14 +101,26 @@ extension SwarmStateSnapshot {
     return own.contains(where: \.isRunning) && !own.contains { $0.state == .complete }
   }
 
+  /// Returns whether a service ran periodically, and its new restart policy ends that, at once or after some runs.
+  private func hasLostTimer(_ spec: ServiceSpec, since start: SwarmStateSnapshot) -> Bool {
+    guard let earlier = start.specs[spec.name]?.value, ServiceLifetime(of: earlier) == .periodic else { return false }
+    guard earlier.restartsForEver, !spec.restartsForEver, spec.replicas != 0 else { return false }
+    // The copy of a captured swarm has no earlier runs, so the new task may have to show that the work ends.
+    return (start.tasks(of: spec.name) + tasks(of: spec.name)).contains { $0.state == .complete }
+  }
+
   /// Returns how a service's update has gone wrong since `start`.
   fileprivate func failedUpdate(of service: String, since start: SwarmStateSnapshot?, hasUserCommands: Bool) -> Loss? {
     guard let update = updates[service], let spec = specs[service]?.value else { return nil }
     let earlier = start?.tasks(of: service) ?? []
     let new = tasks(of: service).filter { task in !earlier.contains { $0.id == task.id } }
-    if update.message == RestoredServiceState.updateMessage || update == start?.updates[service] && new.isEmpty {
-      return nil
-    }
+    if update.message == RestoredServiceState.updateMessage { return nil }
+    if update == start?.updates[service], new.isEmpty { return nil }
+    // A rollback that the user has asked for is no loss, and has no failed task. But Swarm also rolls back for a new
+    // task that was only shut down, as on a node that was lost.
+    let hasEndedTask = new.contains { $0.hasFailed || $0.state == .complete }
+    let isUnasked = hasEndedTask || !hasUserCommands
+    let rollback = isUnasked && hasChanged(service, since: start) ? Loss(.updateRolledBack, of: service) : nil
     switch update.state {
     case .paused, .rollbackPaused:
       // Swarm takes the end of any new task for a failure, also of one that has done its work.
@@ -120,13 +133,10 @@ extension SwarmStateSnapshot {
           ? task.state == .pending && !task.error.isEmpty
           : task.isBeforeRunning && !task.node.isEmpty && !readyNodeNames.contains(task.node)
       }
-      return isStuck ? Loss(.updateEndless, of: service) : nil
-    case .rollbackCompleted:
-      // A rollback that the user has asked for is no loss, and has no failed task. But Swarm also rolls back for a new
-      // task that was only shut down, as on a node that was lost.
-      let hasEndedTask = new.contains { $0.hasFailed || $0.state == .complete }
-      let isUnasked = !hasUserCommands && update != start?.updates[service]
-      return hasEndedTask || isUnasked ? Loss(.updateRolledBack, of: service) : nil
+      if isStuck { return Loss(.updateEndless, of: service) }
+      // A global service's rollback that has no task to replace is never marked as completed.
+      return update.state == .rollbackStarted ? rollback : nil
+    case .rollbackCompleted: return rollback
     default: return nil
     }
   }

@@ -1,4 +1,4 @@
-/// The one table that maps what a change loses to a verdict. `plan` and the gate's deployment both read it.
+/// The one table that maps what a change loses to a verdict. `ChangeAssessment` reads it.
 extension Loss {
   package enum Verdict: Sendable {
     case fails

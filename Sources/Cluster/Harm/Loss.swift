@@ -99,6 +99,7 @@ package struct Loss: Sendable, Hashable, Archivable {
       switch callFailure {
       case .otherSecret: "the secrets of \(service) and \(detail) hold the same password"
       case .otherDatabase: "\(detail) has the database that \(service) now asks for"
+      case .wrongPort where detail == service: "\(service) also listens on the port of its health check"
       default: "\(service) works without \(detail)"
       }
     return Premise(key: "without:\(service):\(detail)", fact: fact)
@@ -144,6 +145,7 @@ package struct Loss: Sendable, Hashable, Archivable {
     switch callFailure {
     case .removed, .lostName, nil: "\(service) no longer reaches \(detail)"
     case .neverReached: "\(service) calls \(detail), and shares no network with it"
+    case .wrongPort where detail == service: "the health check of \(service) calls a port on which that does not listen"
     case .wrongPort: "\(service) calls \(detail) on a port on which that does not listen"
     case .wrongPassword: "\(service) and \(detail) no longer have the same password"
     case .otherDatabase: "\(service) asks \(detail) for a database that it lacks"
@@ -160,4 +162,8 @@ package struct Loss: Sendable, Hashable, Archivable {
     a.field(&count)
     a.field(&length)
   }
+}
+
+extension Loss.Premise {
+  init(shared path: String) { self.init(key: "shared:" + path, fact: "\(path) is the same folder on every node") }
 }

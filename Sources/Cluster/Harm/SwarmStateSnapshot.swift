@@ -30,6 +30,8 @@ package struct SwarmStateSnapshot: Equatable {
   package private(set) var specs: [String: Shared<ServiceSpec>] = [:]
   /// The state and the message of each service's last update, if it has had one.
   package private(set) var updates: [String: UpdateStatus] = [:]
+  /// The version of each service in the store. It tells two rollbacks apart, since all have the same message.
+  private var serviceVersions: [String: Int64] = [:]
   /// The tasks of each service that has any, least recently updated first.
   private var tasksByService: [String: [ListedTask]] = [:]
   /// The number of running tasks on each node that has any, by the node's name.
@@ -44,6 +46,7 @@ package struct SwarmStateSnapshot: Equatable {
       let name = object["Spec"]["Name"].string ?? ""
       namesByID[object["ID"].string ?? ""] = name
       specs[name] = Shared(ServiceSpec(examining: object["Spec"]))
+      serviceVersions[name] = object["Version"]["Index"].int
       let state = UpdateState.allCases.first { $0.apiName == object["UpdateStatus"]["State"].string }
       addUpdate(state, message: object["UpdateStatus"]["Message"].string, toService: name)
     }
@@ -68,6 +71,7 @@ package struct SwarmStateSnapshot: Equatable {
     for service in store.services.values {
       let name = service.value.name
       specs[name] = service.value.spec
+      serviceVersions[name] = Int64(clamping: service.value.meta.version)
       addUpdate(service.value.updateStatus?.state, message: service.value.updateStatus?.message, toService: name)
       for stored in store.tasks(of: service.value.id).sorted(by: { $0.value.meta.version < $1.value.meta.version }) {
         let task = ListedTask(
@@ -105,6 +109,17 @@ package struct SwarmStateSnapshot: Equatable {
   }
 
   package func tasks(of service: String) -> [ListedTask] { tasksByService[service] ?? [] }
+
+  /// Returns whether a service's restart delay serves as a timer, and one of its tasks has done its work.
+  package func runsPeriodically(_ service: String) -> Bool {
+    guard let spec = specs[service]?.value, ServiceLifetime(of: spec) == .periodic else { return false }
+    return tasks(of: service).contains { $0.state == .complete }
+  }
+
+  /// Returns whether a service's spec or the status of its update was written after an earlier moment.
+  package func hasChanged(_ service: String, since start: SwarmStateSnapshot?) -> Bool {
+    serviceVersions[service] != start?.serviceVersions[service]
+  }
 
   /// Returns the sorted, distinct names of the nodes that run a service's tasks.
   package func runningNodeNames(of service: String) -> [String] {

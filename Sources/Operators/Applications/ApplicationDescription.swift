@@ -24,9 +24,9 @@ package struct ApplicationDescription: Sendable {
     hasStatedStartup: (CatalogedService) -> Bool, taskCount: (StackService) -> Int,
     reading input: ExperimentInputReader
   ) throws(ExperimentError) {
-    let all = CatalogedService.correctingRoles(of: given)
+    directory = ServiceDirectory(given.map(\.service.spec))
+    let all = CatalogedService.correctingRoles(of: given, directory: directory)
     facts = SortedMap(all.map { ($0.service.name, $0) })
-    directory = ServiceDirectory(all.map(\.service.spec))
     services = SortedMap(all.map { ($0.service.name, $0.ownDescription) })
     for fact in all where hasStatedStartup(fact) { services[existing: fact.service.name].startup = nil }
     for name in ignoredServices { ignored.append(try resolveServiceName(name, errorPrefix: "--ignore")) }
@@ -94,7 +94,7 @@ package struct ApplicationDescription: Sendable {
   private mutating func addRoutes(
     of proxy: CatalogedService, among all: [CatalogedService], reading input: ExperimentInputReader
   ) {
-    let found = ProxyRoutes(of: proxy, among: all, reading: input)
+    let found = ProxyRoutes(of: proxy, among: all, directory: directory, reading: input)
     guard found.routes.isEmpty, !found.isConfigured, proxy.isNginx else {
       return routes[proxy.service.name] = found
     }

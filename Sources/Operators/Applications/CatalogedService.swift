@@ -54,15 +54,13 @@ package struct CatalogedService: Sendable {
   }
 
   /// Returns the services without any guess from a name that would put one that requests reach in the background.
-  static func correctingRoles(of given: [CatalogedService]) -> [CatalogedService] {
+  static func correctingRoles(of given: [CatalogedService], directory: ServiceDirectory) -> [CatalogedService] {
     var all = given
     while all.contains(where: \.isBackgroundByName) {
       let callers = all.filter { [.app, .proxy].contains($0.known.role) }
-      let calledHosts = Set(callers.flatMap(\.service.namedHosts).map(\.host))
-      let reached = all.indices.filter { index in
-        all[index].isBackgroundByName
-          && (all[index].isEntryPoint || !calledHosts.isDisjoint(with: all[index].service.hostNames))
-      }
+      let called = callers.flatMap { $0.service.calledServices(in: directory) }
+      let guessed = all.indices.filter { all[$0].isBackgroundByName }
+      let reached = guessed.filter { all[$0].isEntryPoint || called.contains(all[$0].service.name) }
       if reached.isEmpty { break }
       for index in reached { all[index].forgetName() }
     }
@@ -108,6 +106,7 @@ package struct CatalogedService: Sendable {
     description.evidence[.role] = catalogSource
     description.evidence[.startup] = known.startup.map { _ in FactSource(.guessed, "an estimate for its image") }
     inferStatefulness(into: &description)
+    description.hostFolders = descriptionWithoutName?.hostFolders ?? data.unexplainedHostFolders
     let hasOneTask = service.replicas == 1 && service.spec.mode != .global
     let writtenMount = service.mounts.first {
       !$0.readOnly && $0.kind != .tmpfs && !DataReader.isStateless(folder: $0.target)

@@ -44,10 +44,15 @@ package struct ProxyRoutes: Sendable {
   /// probed.
   private static let routeLimit: Int = 20
 
-  init(of proxy: CatalogedService, among services: [CatalogedService], reading input: ExperimentInputReader) {
+  init(
+    of proxy: CatalogedService, among services: [CatalogedService], directory: ServiceDirectory,
+    reading input: ExperimentInputReader
+  ) {
+    func backendName(at host: String) -> String? {
+      directory.destination(of: host.lowercased(), from: proxy.service.spec).callee?.name
+    }
     let others = services.map(\.service).filter { $0.name != proxy.service.name }
-    let reachable = others.filter(proxy.service.sharesNetwork)
-    let config = readConfiguration(of: proxy, backends: reachable, reading: input)
+    let config = readConfiguration(of: proxy, backendName: backendName, reading: input)
     providerFlags = config?.providerFlags ?? []
     let labels = services.flatMap(\.service.labels).map { ($0.key, $0.value) }
     let hasSignIn = config?.mayAskForSignIn(labels: labels) == true
@@ -56,7 +61,7 @@ package struct ProxyRoutes: Sendable {
       if !onContainers.isEmpty { containerLabels = Self.traefikLabels(ofContainersOf: services) }
       for var route in proxy.isTraefik ? Self.traefikRoutes(of: backend) + onContainers : [] {
         let host = hasSignIn ? config?.signInHost(ofTraefikRouter: route.router ?? "", labels: labels) : nil
-        route.signIn = Self.signIn(at: host, among: reachable)
+        route.signIn = Self.signIn(at: host, backendName: backendName)
         let own = backend.labels.map { ($0.key, $0.value) }
         route.mistake = config?.mistake(inTraefikRouter: route.router ?? "", own: own, labels: labels)
         routes.append(route)
@@ -89,9 +94,9 @@ package struct ProxyRoutes: Sendable {
     return all
   }
 
-  private static func signIn(at host: String?, among services: [StackService]) -> (service: String, host: String)? {
-    guard let host, let service = services.first(where: { $0.hostNames.contains(host) }) else { return nil }
-    return (service.name, host)
+  private static func signIn(at host: String?, backendName: (String) -> String?) -> (service: String, host: String)? {
+    guard let host, let service = backendName(host) else { return nil }
+    return (service, host)
   }
 
   /// Returns a route for each HTTP router in a service's Traefik labels.
@@ -117,7 +122,7 @@ package struct ProxyRoutes: Sendable {
   }
 
   private mutating func readConfiguration(
-    of proxy: CatalogedService, backends: [StackService], reading input: ExperimentInputReader
+    of proxy: CatalogedService, backendName: (_ host: String) -> String?, reading input: ExperimentInputReader
   ) -> ProxyConfig? {
     let service = proxy.service
     let files = ContainerFileView(of: service, built: proxy.builtImage, reading: input)
@@ -150,14 +155,14 @@ package struct ProxyRoutes: Sendable {
     }
     var resolvesAllNames = true
     for route in config.entryRoutes {
-      let found = route.upstreamHosts.map { host in backends.first { $0.hostNames.contains(host.lowercased()) } }
+      let found = route.upstreamHosts.map(backendName)
       if found.contains(where: { $0 == nil }) { resolvesAllNames = false }
       for backend in found.compactMap({ $0 }) where routes.count < Self.routeLimit {
         let evidence = "a route in the configuration of \(service.name)"
         routes.append(
           Route(
-            port: route.port, host: route.host, path: route.path, backend: backend.name, evidence: evidence,
-            signIn: Self.signIn(at: route.signInHost, among: backends)))
+            port: route.port, host: route.host, path: route.path, backend: backend, evidence: evidence,
+            signIn: Self.signIn(at: route.signInHost, backendName: backendName)))
       }
     }
     let copiedFiles = readFiles.filter { files.isCopiedIn($0.key) }

@@ -48,6 +48,8 @@ package struct ServiceDescription: Sendable {
   /// The folders in the container that hold the state.
   package var paths: [String] = []
   package var storage: StorageScope = .task
+  /// The folders in the container at which an unknown program can write to its node. They may hold state.
+  package var hostFolders: [String] = []
   package var writers: Writers = .unknown
   /// The services whose tasks form one clustered store, including this one. Empty if it is not clustered.
   package var members: [String] = []
@@ -61,6 +63,9 @@ package struct ServiceDescription: Sendable {
   package var evidence: SortedMap<YAMLKey, FactSource> = [:]
 
   package var isSingleWriter: Bool { writers == .one }
+
+  /// Those of `hostFolders` that are not already taken to hold its data.
+  package var possiblePaths: [String] { hostFolders.filter { state != .data || !paths.contains($0) } }
 
   /// The services without which this one cannot answer.
   package var needs: [String] { dependencies.filter(\.isNeeded).map(\.service) }

@@ -76,7 +76,9 @@ package struct ServiceDescriptionOverride: Sendable {
           description.dependencies.append(
             .init(service: name, isNeeded: dependency.isNeeded, source: dependency.source))
         }
-      case .state: description.state = given.state
+      case .state:
+        description.state = given.state
+        description.hostFolders = []
       case .paths: description.paths = given.paths
       case .storage: description.storage = given.storage
       case .writers: description.writers = given.writers

@@ -38,8 +38,6 @@ package struct StackService: Sendable {
   package let privateNetworks: [String]
   /// For each config and secret, its path in the container and the user's file. An external one has no file.
   let injectedFiles: [(target: String, source: String?)]
-  /// The lowercase names under which other services on its networks find it.
-  package let hostNames: [String]
   package var build: Build?
   /// The full names of the services under `depends_on`.
   package var dependsOn: [String] = []
@@ -65,7 +63,6 @@ package struct StackService: Sendable {
       guard let path = file?.name else { return nil }
       return (path.hasPrefix("/") ? path : defaultFolder + path, source)
     }
-    hostNames = spec.hostNames + [shortName.lowercased()]
   }
 
   /// The name in the swarm, such as `s_web`.
@@ -103,6 +100,11 @@ package struct StackService: Sendable {
     let interval = check.interval > .zero ? min(check.interval, .hours(24)) : .seconds(30)
     let retries = check.retries > 0 ? min(check.retries, 1_000) : 3
     return min(max(check.startPeriod, .zero), .hours(24)) + interval * retries
+  }
+
+  /// Returns the names of the services that its variables mean, whether or not it reaches them.
+  package func calledServices(in directory: ServiceDirectory) -> [String] {
+    namedHosts.compactMap { directory.destination(of: $0.host, from: spec).meant?.name }
   }
 
   package func sharesNetwork(with other: StackService) -> Bool { spec.sharesNetwork(with: other.spec) }

@@ -25,6 +25,17 @@ extension ContainerSpec {
     return (variables + options).last { names.contains($0.key) }.flatMap { UInt32($0.value) }
   }
 
+  /// The port of its own that its health check calls.
+  package var checkedPort: UInt32? {
+    let addresses = (healthcheck?.test ?? []).flatMap { NamedAddress.all(in: $0) }
+    return addresses.first { ["localhost", "127.0.0.1", "0.0.0.0"].contains($0.host) }?.port
+  }
+
+  /// Returns whether an argument or a variable has a port's number.
+  package func mentions(port: UInt32) -> Bool {
+    settings.contains { setting in setting.split { !$0.isNumber }.contains("\(port)"[...]) }
+  }
+
   /// The ports that the specs show it to listen on; empty if they show none.
   package var knownPorts: [UInt32] { statedPort.map { [$0] } ?? (certainPorts ?? []).map(UInt32.init) }
 }

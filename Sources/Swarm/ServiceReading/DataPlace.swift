@@ -65,6 +65,19 @@ package struct DataPlace: Sendable {
   }
 }
 
+extension ContainerSpec {
+  /// Returns whether it still gets what an earlier version had mounted: the same files, or a config or secret in their place.
+  package func hasFiles(of earlier: Mount) -> Bool {
+    let target = cleanPath(earlier.target)
+    if injectedPaths.contains(where: { $0.isWithin(folder: target) }) { return true }
+    return mounts.contains { mount in
+      let outer = cleanPath(mount.target)
+      let rest = target.isWithin(folder: outer) ? target.dropFirst(outer.count) : ""
+      return mount.roots.contains { cleanPath("\($0)/\(rest)") == cleanPath(earlier.source) }
+    }
+  }
+}
+
 extension Mount {
   fileprivate var roots: [String] {
     if kind == .bind { return [source] }

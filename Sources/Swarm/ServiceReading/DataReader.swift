@@ -77,6 +77,13 @@ package struct DataReader {
     return outsideCode.map(\.target).filter { !Self.isStateless(folder: $0) }
   }
 
+  /// Those of `writableHostFolders` that may hold data, because nothing says where the program keeps any.
+  package var unexplainedHostFolders: [String] {
+    guard known.role == .app, known.paths.isEmpty else { return [] }
+    let others = container.mounts.filter { Self.isFile($0) || Self.showsFilesOfNode($0) }.map(\.target)
+    return writableHostFolders.filter { !others.contains($0) }
+  }
+
   private func isUserCode(_ mount: Mount) -> Bool {
     codeFolder.map(mount.source.isWithin(folder:)) == true && !Self.looksLikeData(mount)
   }

@@ -29,3 +29,12 @@ package enum ServiceLifetime: Sendable {
 
   package var isMeantToEnd: Bool { self == .once || self == .periodic }
 }
+
+extension ServiceSpec {
+  /// Whether Swarm replaces every task that ends. With a window, it forgets earlier attempts.
+  package var restartsForEver: Bool {
+    guard let policy = task.restart else { return true }
+    guard policy.condition == .any else { return false }
+    return policy.maxAttempts ?? 0 == 0 || policy.window ?? .zero > .zero
+  }
+}

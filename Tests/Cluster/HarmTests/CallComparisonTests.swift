@@ -47,6 +47,17 @@ import Testing
     #expect(try compare(old, new).losses().map(\.text) == [])
   }
 
+  @Test(arguments: [
+    ("PORT=3000 ?localhost:8080", true), ("PORT=8080 ?http://127.0.0.1:3000/up", true),
+    ("PORT=8080 ?localhost:8080", false), ("PORT=3000 ADMIN=:8080 ?localhost:8080", false),
+    ("PORT=3000 ?proxy:8080", false), ("?localhost:8080", false), ("PORT=3000", false),
+  ])
+  func aHealthCheckIsACallOfTheContainerItself(settings: String, fails: Bool) {
+    let before = store("api example/api PORT=3000 ?localhost:3000")
+    let losses = CallComparison(before: before, after: store("api example/api " + settings)).losses()
+    #expect(losses.map(\.callFailure) == (fails ? [.wrongPort] : []))
+  }
+
   @Test(arguments: [("3000", "8080", true), ("two", "new", true), ("db", "pg", true), ("one", "new", false)])
   func endsThatChangeTogetherAreSettledUnlessADatabaseKeepsItsPassword(old: String, new: String, isJoint: Bool) throws {
     let comparison = try compare(old, new)

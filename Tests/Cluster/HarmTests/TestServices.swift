@@ -5,7 +5,7 @@ import SwarmStore
 /// Reads services such as `api example/api DB_HOST=db; db postgres:16 data:/var/lib/postgresql/data`.
 ///
 /// Each has a name and an image, and then variables, volumes, arguments, `+SECRET` at `/run/secrets/key`, and `@NETWORK`
-/// in place of the default one.
+/// in place of the default one. `?URL` is what its health check calls.
 func specs(_ text: String) -> [ServiceSpec] {
   text.split(separator: ";").map { line in
     let words = line.split(separator: " ").map(String.init)
@@ -16,6 +16,9 @@ func specs(_ text: String) -> [ServiceSpec] {
     for word in words.dropFirst(2) {
       if word.hasPrefix("@") {
         network.target = word
+      } else if word.hasPrefix("?") {
+        container.healthcheck = HealthConfig()
+        container.healthcheck?.test = ["CMD", "curl", String(word.dropFirst())]
       } else if word.hasPrefix("+") {
         var secret = SecretReference()
         secret.secretName = word

@@ -90,6 +90,47 @@ import Testing
   }
 
   @Test(arguments: [
+    ("--restart-condition on-failure", false), ("--restart-condition none", false), ("--restart-max-attempts 5", false),
+    ("--restart-max-attempts 5 --restart-window 2m", true), ("--restart-delay 30m", true),
+    ("--restart-condition none --replicas 0", true),
+  ])
+  func aPeriodicJobMustKeepItsTimer(flags: String, passes: Bool) throws {
+    let stack = "services: {tidy: {image: alpine, command: echo tidy, deploy: {restart_policy: {delay: 1h}}}}"
+    let report = try PlannedLab(deploying: stack).plan("--max-outage 1m service update \(flags) s_tidy")
+    #expect(report.verdict == (passes ? .passed : .failed), "\(report.text)")
+    #expect(report.text.includes("puts an end to that") == !passes)
+  }
+
+  @Test func thePauseBetweenTwoRunsOfAPeriodicJobIsNoOutage() throws {
+    let tidy = "tidy: {image: alpine, command: sleep 40, deploy: {restart_policy: {delay: 2m}}}"
+    var lab = try PlannedLab(deploying: "services: {web: {image: nginx}, \(tidy)}")
+    for _ in 0..<8 {
+      lab.simulation.advance(by: .seconds(20))
+      let report = try lab.plan("--max-outage 30s service scale s_web=2")
+      #expect(report.verdict == .passed, "\(report.text)")
+    }
+  }
+
+  @Test func onlyANewRollbackIsALoss() throws {
+    let stack = """
+      services:
+        web: {image: "nginx:1.27"}
+        tidy:
+          image: alpine
+          command: sleep 30
+          deploy: {restart_policy: {delay: 1m}, update_config: {failure_action: rollback, monitor: 20s}}
+      """
+    var lab = try PlannedLab(deploying: stack)
+    try lab.run("docker service update -d --args false s_tidy")
+    lab.simulation.advance(by: .minutes(5))
+    try lab.run("docker service inspect s_tidy | grep -q rollback_completed")
+    let other = try lab.plan("--max-outage 1m service scale s_web=2")
+    #expect(other.verdict == .passed, "\(other.text)")
+    let again = try lab.plan("--max-outage 1m service update --args false s_tidy")
+    #expect(again.verdict == .failed && again.text.includes("is rolled back"), "\(again.text)")
+  }
+
+  @Test(arguments: [
     ("password", "one", "two", false), ("site", "8000", "8080", false), ("site", "server {", "server { gzip on;", true),
   ])
   func aNewLoginOrPortIsADoubtAlsoInAFile(file: String, old: String, new: String, passes: Bool) throws {

@@ -95,6 +95,15 @@ import Testing
     #expect(try plan("service update --with-registry-auth locked").verdict == .passed)
   }
 
+  @Test("a captured periodic job is lost with its timer")
+  mutating func periodicJob() throws {
+    let template: JSON = ["RestartPolicy": ["Condition": "any", "Delay": 3_600_000_000_000]]
+    capture.addService("app", tasks: ["1 b"])
+    capture.addService("report", tasks: ["1 a ready ready", "1 a complete shutdown"], template: template)
+    #expect(try plan("service update --restart-condition on-failure report").verdict == .failed)
+    #expect(try plan("service update --restart-delay 30m report").verdict == .passed)
+  }
+
   @Test("a new log collector is unknown")
   mutating func collector() throws {
     capture.addService("app", tasks: ["1 a"])

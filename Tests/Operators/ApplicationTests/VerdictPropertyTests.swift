@@ -53,15 +53,15 @@ import Testing
     return commands.map { $0.words.joined(separator: " ") }
   }
 
-  private func gate(_ new: GeneratedShop, after old: GeneratedShop) throws -> GateResult {
+  private func gate(_ new: [String: String], after old: [String: String]) throws -> GateResult {
     let file = """
-      stacks: {s: [stack.yml]\(old.neighboursHost == nil ? "" : ", t: [other.yml]")}
+      stacks: {s: [stack.yml]\(old["other.yml"] == nil ? "" : ", t: [other.yml]")}
       cluster: {managers: 1, workers: 2}
       rate: 1
       scenarios: [kill-task s_web.1]
       """
-    let plans = try [old, new].map { try TestExperiment(file: file, files: $0.files).plan }
-    let pair = try StackPair(plans[1], after: plans[0].spec.stacks, reading: TestExperiment.reader(of: old.files))
+    let plans = try [old, new].map { try TestExperiment(file: file, files: $0).plan }
+    let pair = try StackPair(plans[1], after: plans[0].spec.stacks, reading: TestExperiment.reader(of: old))
     let report = ExperimentReport(plans: [pair.new], results: TestExperiment.simulate([pair.new], seeds: [1])) { _, _ in
       ""
     }
@@ -82,6 +82,31 @@ import Testing
     #expect(try lab.plan("--max-outage 1m service update --force s_app").verdict == .passed)
   }
 
+  /// `key` is the assumption on which the verdict rests; nil if the edit passes.
+  @Test(arguments: [
+    ("/opt/a/x:", "/opt/b:", "disposable:s_app"), ("\"/opt/a/x:/books/x\"", "", "disposable:s_app"),
+    ("==worker", "==manager", "shared:/opt/a/x"), ("/books/x", "/books/x:ro", nil), ("/books/x", "/pages", nil),
+    ("/opt/a/x:/books/x", "/opt/a:/books", nil), ("ledger:1", "ledger:2", nil),
+  ])
+  func aFolderThatAnUnknownProgramLeavesIsAQuestion(old: String, new: String, key: String?) throws {
+    let stack = """
+      services:
+        web: {image: nginx, ports: ["80:80"]}
+        app:
+          image: shop/ledger:1
+          volumes: ["/opt/a/x:/books/x"]
+          deploy: {placement: {constraints: [node.role==worker]}}
+      """
+    let files = ["stack.yml": stack.replacing(old, with: new)]
+    let lab = try PlannedLab(deploying: stack, folders: ["/opt/a/x", "/opt/b"])
+    let command = "--max-outage 1m stack deploy -c stack.yml s"
+    #expect(try lab.plan(command, files: files).verdict == (key == nil ? .passed : .cannotTell))
+    if let key { #expect(try lab.plan("--assume \(key) " + command, files: files).verdict == .passed) }
+    let result = try gate(files, after: ["stack.yml": stack])
+    #expect(result.regressions.isEmpty)
+    #expect(result.doubts.map(\.key) == (key == nil ? [] : ["data-lost:s_app"]))
+  }
+
   @Test(arguments: 0..<seedCount) func planAndTheGateFailExactlyTheEditsThatDoHarm(seed: Int) throws {
     let edit = Self.edits[seed % Self.edits.count]
     let old = GeneratedShop(seed: UInt64(seed), usesAlias: edit == .dropAlias)
@@ -99,7 +124,7 @@ import Testing
     let command = "--max-outage 1m stack deploy --prune -c stack.yml s"
     // Only the real program misses its secret.
     let plan = try lab.plan(command, files: new.files, asRealSwarm: edit == .dropSecret)
-    let regressions = try gate(new, after: old).regressions.map(\.text)
+    let regressions = try gate(new.files, after: old.files).regressions.map(\.text)
     try lab.run("echo '\(new.routeFile.text)' >/\(new.routeFile.name)")
     try lab.run("cat >/s.yml <<'END'\n\(new.yaml)\nEND\ndocker stack deploy -d --prune -c /s.yml s")
     lab.simulation.advance(by: .minutes(2))

@@ -1,6 +1,7 @@
 import Applications
 import DockerCLI
 import EngineTypes
+import Harm
 import ImageCatalog
 import Personas
 import ServiceReading
@@ -87,11 +88,7 @@ extension StackPair {
 
   private func move(of oldName: String) -> Move {
     guard let (before, after) = newNames[oldName].flatMap(versions) else { return .unneeded }
-    let isRuledOut = before.constraints.contains { was in
-      was.op == .equal
-        && after.constraints.contains { $0.key == was.key && !$0.isSatisfied(byAttributeValue: was.value) }
-    }
-    if isRuledOut { return .certain }
+    if after.spec.rulesOutNodes(of: before.spec) { return .certain }
     let nodes = [before, after].map(new.cluster.eligibleNodeNames)
     if nodes[0].isEmpty || nodes[0].contains(where: nodes[1].contains) { return .unneeded }
     return (before.constraints + after.constraints).allSatisfy(isAboutKnownNodes) ? .certain : .guessed

@@ -1,5 +1,6 @@
 import Applications
 import EngineTypes
+import Harm
 import ImageCatalog
 import ServiceReading
 import SimBase
@@ -156,14 +157,7 @@ extension StackService {
   /// The image without its tag and digest.
   package var repository: String { (try? ImageReference(image))?.name ?? image }
 
-  /// Their keys are in lower case up to a label's name, since Swarm ignores the case there.
-  package var constraints: [PlacementConstraint] {
-    (spec.task.placement?.constraints ?? []).compactMap { text in
-      let key = text.prefix { $0 != "=" && $0 != "!" }.trimmed().lowercased()
-      let ownPart = ["node.labels.", "engine.labels."].first(where: key.hasPrefix) ?? key
-      return try? PlacementConstraint(ownPart + text.trimmed().dropFirst(ownPart.count))
-    }
-  }
+  package var constraints: [PlacementConstraint] { spec.constraints }
 
   /// The labels that its nodes must have, such as `node.labels.db=true`.
   package var requiredLabels: [String] {

@@ -1,3 +1,4 @@
+import ServiceReading
 import Applications
 import Causes
 import DockerCLI
@@ -140,7 +141,7 @@ package struct ExperimentPlan: Sendable {
     // docker reads no other files than those of configs, secrets and variables.
     let objects = (deployed + later).flatMap { $0.definition.configs.values + $0.definition.secrets.values }
     lacksEnvFile = host.missingFiles.contains { path in !objects.contains { $0["file"].string == path } }
-    idleHostNames = own.filter { !$0.keepsRunning }.flatMap(\.hostNames)
+    idleHostNames = own.filter { !$0.keepsRunning }.flatMap { $0.spec.hostNames + [$0.shortName.lowercased()] }
     let named = (written + later.flatMap(\.services) + plannedServices).map(\.container.image)
     staleLockMessage = readImages.stalenessMessage(
       forImages: named, running: (restore?.services ?? []).map(\.image))

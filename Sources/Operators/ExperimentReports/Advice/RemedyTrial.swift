@@ -56,7 +56,7 @@ package enum RemedyTrial {
     let after = trials.map { changed.harm(causedBy: finding.service, in: $0) }.max() ?? UserFacingImpact()
     let remaining = trials.flatMap(\.findings).first(where: finding.hasSameCause)
     // Other services move by chance when one changes, so only this one's losses can be compared.
-    let losses = trials.flatMap { ChangeAssessment(of: $0, in: changed, isDryRun: false).certain }
+    let losses = trials.flatMap { $0.assessment(as: .fault, in: changed).certain }
     let price = HarmRecord(losses).worse(than: HarmRecord(runs.flatMap(\.harm.losses))).first {
       $0.service == finding.service
     }

@@ -65,12 +65,9 @@ package struct Baseline: Sendable {
     interface = StackInterface(of: plan, runs: report.sections.flatMap(\.runs))
     for name in plan.services {
       let needs = plan.application[name].needs.sorted()
-      let hosts = plan.application.facts[existing: name].service.namedHosts.map(\.host)
-      let names = needs.filter {
-        plan.application.facts[existing: $0].service.hostNames.contains(where: hosts.contains)
-      }
+      let called = plan.application.facts[existing: name].service.calledServices(in: plan.application.directory)
       services[name] = Service(
-        needs: needs, names: names, data: plan.recordedData(of: name),
+        needs: needs, names: needs.filter(called.contains), data: plan.recordedData(of: name),
         settings: plan.recordedSettings(of: name))
     }
     let working = interface.entryPoints.keys.compactMap { plan.probesByName[$0] }

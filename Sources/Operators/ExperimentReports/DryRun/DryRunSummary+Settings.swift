@@ -37,7 +37,7 @@ extension DryRunSummary {
 
   /// An unknown fact for each loss that rests on a premise.
   package func premisesOfLosses(in plan: ExperimentPlan) -> [UnknownFact] {
-    let open = results.flatMap { ChangeAssessment(of: $0, in: plan, isDryRun: true).open }
+    let open = results.flatMap { $0.assessment(as: .command, in: plan).open }
     return worstLosses.filter(open.contains).compactMap { loss in
       guard let premise = loss.premise else { return nil }
       var fact = UnknownFact(

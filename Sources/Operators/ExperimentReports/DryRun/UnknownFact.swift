@@ -39,7 +39,7 @@ package struct UnknownFact {
   }
 
   /// Whether the plan's own runs take the better case for granted, and have no harm that hangs on it.
-  var canOnlyAddHarm: Bool { ["setting:", "without:", "shared:"].contains(where: key.hasPrefix) }
+  var canOnlyAddHarm: Bool { ["setting:", "without:", "shared:", "disposable:"].contains(where: key.hasPrefix) }
 
   /// The value of `--assume` that vouches for just this fact.
   var assumption: String { nodes.count == 1 ? "\(key)@\(nodes[0])" : key }

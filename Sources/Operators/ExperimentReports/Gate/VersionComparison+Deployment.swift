@@ -35,12 +35,12 @@ extension VersionComparison {
   }
 
   private func assess(_ run: ScenarioResult, of plan: ExperimentPlan, simulate: PlanSimulator) -> ChangeAssessment {
+    var forced = plan
+    forced.scenarios = [FaultScenario(name: "update", steps: [.init(action: .update(nil))], isDryRun: true)]
     let evidence = ChangeAssessment.Evidence(startingServices: pair.new.services, isNeeded: isNeeded)
-    return ChangeAssessment(of: run, in: plan, evidence: evidence) {
-      var forced = plan
-      forced.scenarios = [FaultScenario(name: "update", steps: [.init(action: .update(nil))], isDryRun: true)]
-      return simulate([SeededPlan(forced, seed: run.seed)])[0][0].harm
-    }
+    var assessment = run.assessment(as: .deployment(evidence), in: plan)
+    assessment.excuse(routineHarm: { simulate([SeededPlan(forced, seed: run.seed)])[0][0].harm })
+    return assessment
   }
 
   /// Returns the word by which users accept a loss. A contradiction that tells the same has that word already.

@@ -149,7 +149,7 @@ extension VersionComparison {
   private func breaksLimits(_ loss: Loss, in run: ScenarioResult, sectionIndex: Int) -> Bool {
     let scenario = report.sections[sectionIndex].scenario
     return pair.new.spec.thresholds(for: scenario).isEmpty
-      || ChangeAssessment(of: run, in: pair.new, isDryRun: false).certain.contains(loss)
+      || run.assessment(as: .fault, in: pair.new).certain.contains(loss)
       || !run.exceededThresholds(by: loss, in: scenario, of: pair.new).isEmpty
   }
 

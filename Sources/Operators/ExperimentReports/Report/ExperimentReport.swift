@@ -395,8 +395,7 @@ extension ExperimentReport.ScenarioSection {
       breach.lines.map { (text: $0, seed: breach.seed) }
     }
     for run in runs {
-      let losses =
-        plan.spec.hasThresholds ? ChangeAssessment(of: run, in: plan, isDryRun: scenario.isDryRun).certain : []
+      let losses = plan.spec.hasThresholds ? run.assessment(as: scenario.kindOfChange, in: plan).certain : []
       let failure = run.changes?.commandError.map { ["the command fails: " + $0] } ?? []
       for text in failure + run.descriptions(of: losses) where !breaches.contains(where: { $0.text == text }) {
         breaches.append((text, run.seed))

@@ -15,7 +15,7 @@ extension OutageAnalyzer {
     // An update that was already paused or stuck in the captured swarm is no result of the scenario.
     let update = after?.updates[service.name] ?? UpdateStatus()
     guard let after, update.message != RestoredServiceState.updateMessage else { return nil }
-    let state = update.state
+    let state = after.hasChanged(service.name, since: steady.view) ? update.state : .unknown
     if [.paused, .rollbackStarted, .rollbackPaused, .rollbackCompleted].contains(state) {
       let wasNodeLost = history.disruptions.contains {
         $0.kind == .nodeLoss && history.states[$0.stateIndex...].prefix(2).contains(where: \.isUpdating)

@@ -34,7 +34,7 @@ struct OutageAnalyzer {
       \.0.service)
     for service in result.services { findings += self.findings(for: service, servicesWithClosedHostPort: closed) }
     findings += findingsForUnexplainedOutages(given: findings) + observationsOnReturnedNodes
-    let losses = ChangeAssessment(of: result, in: plan, isDryRun: scenario.isDryRun).certain
+    let losses = result.assessment(as: scenario.kindOfChange, in: plan).certain
     for index in findings.indices { findings[index].breach = losses.first(where: findings[index].cause.explains)?.text }
     return findings.map(addingTriggerAndHarm)
   }

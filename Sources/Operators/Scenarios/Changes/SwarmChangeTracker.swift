@@ -88,15 +88,17 @@ struct SwarmChangeTracker {
     }
   }
 
-  /// Returns the calls and the tolerance of faults that the command has taken away.
+  /// Returns the calls, the folders and the tolerance of faults that the command has taken away.
   func losses(in application: ApplicationDescription, hasQuorum: Bool) -> [Loss] {
     CallComparison(before: before, after: afterCommand).losses { application[$0].dependencies.map(\.service) }
+      + HostFolderComparison(before: before, after: afterCommand).losses { application[$0].possiblePaths }
       + (hasQuorum ? ToleranceLoss(before: before, after: latest).losses : [])
   }
 
-  func changes(of plan: ExperimentPlan, from steady: SteadyState, hasQuorum: Bool, lostNodes: Set<String>)
+  func changes(of plan: ExperimentPlan, from steady: SteadyState, harm: HarmRecord, lostNodes: Set<String>)
     -> SwarmChanges
   {
+    let hasQuorum = !harm.contains(.quorumLost, of: "")
     let application = plan.application
     let capturedKinds = plan.restore?.failureKinds ?? [:]
     var changes = SwarmChanges(commandError: commandError)
@@ -135,7 +137,7 @@ struct SwarmChangeTracker {
       changes.dataLeftBehind += DataLeftBehind.find(in: comparison, changes: tasks, application: application)
       guard let service = latest.services[id]?.value else { continue }
       if comparison.placesTaskOfEarlierVersion { changes.servicesWithOldPendingTasks.append(name) }
-      if let (kind, evidence) = problem(of: service, tasks: tasks) {
+      if let (kind, evidence) = problem(of: service, tasks: tasks, harm: harm) {
         changes.problems.append(Cause(kind, of: .service(name), evidence: evidence))
       }
       let isStarting = latest.tasks(of: id).contains { $0.value.isStarting || $0.value.awaitsRestart }
@@ -156,21 +158,24 @@ struct SwarmChangeTracker {
     return ServiceLifetime(of: spec) == .periodic && withdrawnNodeIDs.isEmpty
   }
 
-  private func problem(of service: Service, tasks: [TaskChange]) -> (kind: Cause.Kind, evidence: String)? {
+  private func problem(of service: Service, tasks: [TaskChange], harm: HarmRecord)
+    -> (kind: Cause.Kind, evidence: String)?
+  {
     let stored = latest.tasks(of: service.id).map(\.value)
-    if let status = service.updateStatus, status != before.services[service.id]?.value.updateStatus {
-      let failed = stored.filter { !before.tasks.contains($0.id) && !$0.status.error.isEmpty }
-      let cause = failed.map { ": " + $0.status.error }.min() ?? ""
-      let isRolledBack = service.spec.value != afterCommand.services[service.id]?.value.spec.value
-      // Swarm also pauses an update whose new task has done its work.
-      let hasOnlyFinished = failed.isEmpty && stored.contains { $0.hasFinished && !before.tasks.contains($0.id) }
-      if [.paused, .rollbackPaused].contains(status.state), !hasOnlyFinished {
-        return (.updateFailed, "The update of \(service.name) fails and is paused\(cause)")
-      }
-      if isRolledBack { return (.updateFailed, "The update of \(service.name) fails and is rolled back\(cause)") }
-      if service.isUpdating, stored.contains(where: { $0.isWanted && $0.isUnplaced }) {
-        return (.updateStuck, "The update of \(service.name) never ends, as a new task cannot be placed")
-      }
+    let failed = stored.filter { !before.tasks.contains($0.id) && !$0.status.error.isEmpty }
+    let cause = failed.map { ": " + $0.status.error }.min() ?? ""
+    if harm.contains(.updatePaused, of: service.name) {
+      return (.updateFailed, "The update of \(service.name) fails and is paused\(cause)")
+    }
+    if harm.contains(.updateRolledBack, of: service.name) {
+      return (.updateFailed, "The update of \(service.name) fails and is rolled back\(cause)")
+    }
+    if harm.contains(.updateEndless, of: service.name), stored.contains(where: { $0.isWanted && $0.isUnplaced }) {
+      return (.updateStuck, "The update of \(service.name) never ends, as a new task cannot be placed")
+    }
+    let wasPeriodic = before.services[service.id].map { ServiceLifetime(of: $0.value.spec.value) } == .periodic
+    if wasPeriodic, !service.spec.value.restartsForEver, harm.contains(.serviceDown, of: service.name) {
+      return (.notRestarted, "\(service.name) runs periodically, and its new restart policy puts an end to that")
     }
     if tasks.contains(where: { $0.kind == .failing }) {
       return (.tasksFail, "New tasks of \(service.name) do not stay up")

@@ -62,7 +62,7 @@ struct HarmRecorder {
     if watcher == nil, let end, application.services.contains(where: { $0.value.state == .data }) {
       ledgerOfTasks.observe(end.runningContainers)
     }
-    let observed = lossesOfData(of: services) + measured + (isDryRun ? ledger.doubtfulLosses : [])
+    let observed = lossesOfData(of: services) + (isDryRun ? ledger.doubtfulLosses : []) + measured
     return HarmRecord(from: start, to: end, observed: observed, hasUserCommands: hasUserCommands)
   }
 

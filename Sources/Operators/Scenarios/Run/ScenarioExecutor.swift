@@ -111,7 +111,7 @@ final class ScenarioExecutor {
       ).findings
     if let tracker {
       let away = monitor.history.awayNodes(at: monitor.history.now)
-      result.add(tracker.changes(of: plan, from: steady, hasQuorum: after != nil, lostNodes: away))
+      result.add(tracker.changes(of: plan, from: steady, harm: result.harm, lostNodes: away))
     }
     result.extendOutagesOfServicesWithDataLoss()
     if let service = scenario.serviceToRecover {

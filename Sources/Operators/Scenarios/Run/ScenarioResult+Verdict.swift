@@ -12,6 +12,18 @@ extension ScenarioResult {
     harm.worse(than: earlierHarm).filter { changes?.lastingFailures.contains($0.service) != true }
   }
 
+  /// Assesses `newLosses` as the result of a change to the plan's application.
+  package func assessment(as change: ChangeAssessment.Change, in plan: ExperimentPlan) -> ChangeAssessment {
+    ChangeAssessment(of: newLosses, by: change) { service in
+      var standing = ChangeAssessment.Standing()
+      standing.isIgnored = plan.application.ignored.contains(service)
+      guard let description = plan.application.services[service] else { return standing }
+      standing.isCritical = description.isCritical
+      standing.mayBeStore = description.role.isStore
+      return standing
+    }
+  }
+
   /// What was lost before a dry run's command, and no longer is. Without a quorum, that is not known.
   package var endedLosses: [Loss] { harm.contains(.quorumLost, of: "") ? [] : earlierHarm.worse(than: harm) }
 
@@ -55,6 +67,10 @@ extension ScenarioResult {
       totalRequests: port?.requests ?? 0)
     return exceeded.map { "\(port?.name ?? loss.service): \($0)" }
   }
+}
+
+extension FaultScenario {
+  package var kindOfChange: ChangeAssessment.Change { isDryRun ? .command : .fault }
 }
 
 extension ExperimentPlan {

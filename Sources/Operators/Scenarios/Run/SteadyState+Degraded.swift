@@ -52,9 +52,10 @@ extension SteadyState {
 
   /// Returns how many replicas serve, for each service that has any, and a report line for each that lacks some.
   static func servingReplicas(of plan: ExperimentPlan, on backend: any ExperimentBackend, from manager: HostID)
-    -> (replicas: SortedMap<String, Int>, notes: [String])
+    throws(ExperimentError) -> (replicas: SortedMap<String, Int>, notes: [String])
   {
-    let ending = plan.restore?.endingServices ?? []
+    let view = try SwarmStateSnapshot(on: backend, at: manager, nodeNames: [:])
+    let ending = (plan.restore?.endingServices ?? []) + plan.services.filter(view.runsPeriodically)
     var replicas = SortedMap<String, Int>()
     var notes: [String] = []
     for (name, count) in zip(plan.services, backend.countReplicas(of: plan.services, from: manager).services) {

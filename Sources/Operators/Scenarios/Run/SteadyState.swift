@@ -83,7 +83,7 @@ package struct SteadyState: Sendable {
   package init(observing plan: ExperimentPlan, on backend: any ExperimentBackend, manager: HostID, seed: UInt64)
     throws(ExperimentError)
   {
-    let (replicas, notes) = Self.servingReplicas(of: plan, on: backend, from: manager)
+    let (replicas, notes) = try Self.servingReplicas(of: plan, on: backend, from: manager)
     let names = try plan.nodeNames(on: backend, at: manager)
     try self.init(plan, replicas: replicas, nodeNames: names, on: backend, manager: manager, seed: seed)
     gaps = notes + gaps

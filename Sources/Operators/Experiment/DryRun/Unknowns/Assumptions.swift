@@ -9,7 +9,7 @@ struct Assumptions {
 
   private static let kinds: [String] = [
     "bind", "image", "login", "volume", "logs", "repair", "setting", "unattached", "scheduling", "capture", "without",
-    "shared",
+    "shared", "disposable",
   ]
 
   /// Reads the values of `--assume`, and the files of `--assume-file`, which have a fact on each line.
