@@ -70,7 +70,10 @@ package struct CallComparison {
     // A program may have a second port for its health, which a setting then names.
     let published = service.endpoint?.ports.map(\.targetPort) ?? []
     if (new.knownPorts + published).contains(port) || new.mentions(port: port) { return nil }
-    return Loss(call: .wrongPort, from: service.name, to: service.name)
+    var loss = Loss(call: .wrongPort, from: service.name, to: service.name)
+    // A new image may bring such a port with it, and the check then follows.
+    if port != earlierPort, new.image != old.image { loss.premise = loss.premiseOfCall }
+    return loss
   }
 
   /// Returns the earlier calls that a variable or config of the same service named.

@@ -108,17 +108,13 @@ struct DataAccount {
   }
 
   /// A service that is free to move shows that its folder is shared. One that new constraints move shows nothing.
-  func lossIfNotShared(of name: String) -> Loss? {
-    guard let first = original.first, let path = first.places.lazy.compactMap(\.guessedShare).first, isOpen else {
-      return nil
-    }
+  func lossesIfNotShared(of name: String) -> [Loss] {
+    guard let first = original.first, isOpen else { return [] }
     let isMoved = current.allSatisfy { new in
       new.template.placement?.constraints != first.template.placement?.constraints
         && !original.contains { $0.task.node == new.task.node }
     }
-    guard isMoved else { return nil }
-    var loss = Loss(.dataLost, of: name)
-    loss.premise = Loss.Premise(shared: path)
-    return loss
+    guard isMoved else { return [] }
+    return first.places.compactMap(\.guessedShare).map { Loss(dataOf: name, unless: Loss.Premise(shared: $0)) }
   }
 }

@@ -62,7 +62,7 @@ package struct DataLedger {
   }
 
   /// What a change has lost unless a folder is shared, as its name suggests.
-  package var doubtfulLosses: [Loss] { accounts.compactMap { $1.lossIfNotShared(of: $0) } }
+  package var doubtfulLosses: [Loss] { accounts.flatMap { $1.lossesIfNotShared(of: $0) } }
 
   /// Returns the services that a new one may be the renamed form of.
   private func predecessors(of name: String, running program: ContainerSpec) -> [DataAccount] {

@@ -1,8 +1,8 @@
-import Timeline
 import ServiceReading
 import SimBase
 import SwarmModel
 import SwarmStore
+import Timeline
 
 /// Finds the folders of a node that a change takes away from an unknown program.
 ///
@@ -22,21 +22,21 @@ package struct HostFolderComparison {
 
   /// `folders` returns the paths in a service's container at which it can write to its node.
   package func losses(folders: (_ service: String) -> [String]) -> [Loss] {
-    before.filter { working.contains($0.name) }.compactMap { old in
+    before.filter { working.contains($0.name) }.flatMap { old -> [Loss] in
       let mounts = (old.task.container?.mounts ?? []).filter { folders(old.name).contains(cleanPath($0.target)) }
-      guard !mounts.isEmpty, let new = successor(of: old) else { return nil }
-      var loss = Loss(.dataLost, of: new.name)
-      loss.premise = Self.premise(about: mounts, of: old, in: new)
-      return loss.premise == nil ? nil : loss
+      guard !mounts.isEmpty, let new = successor(of: old) else { return [] }
+      return Self.premises(about: mounts, of: old, in: new).map { Loss(dataOf: new.name, unless: $0) }
     }
   }
 
-  /// Returns nil if the new version has all the folders. A service that is free to move shows that they are shared.
-  private static func premise(about mounts: [Mount], of old: ServiceSpec, in new: ServiceSpec) -> Loss.Premise? {
-    let dropped = mounts.filter { new.task.container?.hasFiles(of: $0) != true }.map(\.source)
-    if dropped.isEmpty { return new.rulesOutNodes(of: old) ? Loss.Premise(shared: cleanPath(mounts[0].source)) : nil }
+  /// Returns what must hold for nothing to be lost. A service that is free to move shows that its folders are shared.
+  private static func premises(about mounts: [Mount], of old: ServiceSpec, in new: ServiceSpec) -> [Loss.Premise] {
+    let kept = mounts.filter { new.task.container?.hasFiles(of: $0) == true }
+    let shared = new.rulesOutNodes(of: old) ? kept.map { Loss.Premise(shared: cleanPath($0.source)) } : []
+    let dropped = mounts.filter { !kept.contains($0) }.map(\.source)
+    if dropped.isEmpty { return shared }
     let fact = "\(new.name) can do without what it has written to \(dropped.englishList)"
-    return Loss.Premise(key: "disposable:" + new.name, fact: fact)
+    return [Loss.Premise(key: "disposable:" + new.name, fact: fact)] + shared
   }
 
   private func successor(of old: ServiceSpec) -> ServiceSpec? {

@@ -86,6 +86,12 @@ package struct Loss: Sendable, Hashable, Archivable {
     self.length = length
   }
 
+  /// The loss of a service's data, unless a premise holds.
+  init(dataOf service: String, unless premise: Premise) {
+    self.init(.dataLost, of: service)
+    self.premise = premise
+  }
+
   init(call failure: CallFailure, from caller: String, to callee: String) {
     self.init(.callFails, of: caller, detail: callee)
     callFailure = failure
@@ -105,9 +111,10 @@ package struct Loss: Sendable, Hashable, Archivable {
     return Premise(key: "without:\(service):\(detail)", fact: fact)
   }
 
-  /// Returns whether both are losses of the same thing, whatever their sizes.
+  /// Returns whether both are losses of the same thing, whatever their sizes. Each premise is a question of its own.
   package func isLike(_ other: Loss) -> Bool {
-    kind == other.kind && service == other.service && detail == other.detail
+    if let premise, let otherPremise = other.premise, premise.key != otherPremise.key { return false }
+    return kind == other.kind && service == other.service && detail == other.detail
   }
 
   /// Returns whether this is larger than a like loss. `slack` gives the difference in length that chance may cause.

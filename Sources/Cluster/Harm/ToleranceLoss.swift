@@ -1,3 +1,4 @@
+import ServiceReading
 import SimBase
 import SwarmManager
 import SwarmModel
@@ -48,9 +49,7 @@ package struct ToleranceLoss {
     if isNew({ $0.update?.failureAction == .continue }) { return "now lets a failing update replace every task" }
     if old.task.restart?.condition == RestartCondition.none { return nil }
     if new.task.restart?.condition == RestartCondition.none { return "no longer replaces a task that ends" }
-    // With a window, Swarm forgets earlier restarts, and gives up only on a crash loop.
-    let countsAllRestarts = isNew { $0.task.restart?.maxAttempts ?? 0 > 0 && $0.task.restart?.window ?? .zero == .zero }
-    return countsAllRestarts ? "now stays down after repeated failures, however far apart they are" : nil
+    return isNew(\.countsAllRestarts) ? "now stays down after repeated failures, however far apart they are" : nil
   }
 
   private func line(of service: Service, after earlier: Service) -> String? {

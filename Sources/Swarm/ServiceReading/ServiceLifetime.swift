@@ -31,10 +31,12 @@ package enum ServiceLifetime: Sendable {
 }
 
 extension ServiceSpec {
-  /// Whether Swarm replaces every task that ends. With a window, it forgets earlier attempts.
-  package var restartsForEver: Bool {
-    guard let policy = task.restart else { return true }
-    guard policy.condition == .any else { return false }
-    return policy.maxAttempts ?? 0 == 0 || policy.window ?? .zero > .zero
+  /// Whether Swarm replaces every task that ends.
+  package var restartsForEver: Bool { task.restart?.condition ?? .any == .any && !countsAllRestarts }
+
+  /// Whether every restart counts towards a limit. With a window, Swarm forgets earlier ones.
+  package var countsAllRestarts: Bool {
+    guard let policy = task.restart else { return false }
+    return policy.maxAttempts ?? 0 > 0 && policy.window ?? .zero == .zero
   }
 }

@@ -58,6 +58,16 @@ import Testing
     #expect(losses.map(\.callFailure) == (fails ? [.wrongPort] : []))
   }
 
+  @Test(arguments: [
+    ("api:2 PORT=3000 ?localhost:9000", false), ("api:1 PORT=3000 ?localhost:9000", true),
+    ("api:2 PORT=9000 ?localhost:3000", true),
+  ])
+  func aNewImageMayHaveASecondPortForItsHealth(new: String, isCertain: Bool) {
+    let before = store("api example/api:1 PORT=3000 ?localhost:3000")
+    let losses = CallComparison(before: before, after: store("api example/" + new)).losses()
+    #expect(losses.map(\.premise?.key) == [isCertain ? nil : "without:api:api"])
+  }
+
   @Test(arguments: [("3000", "8080", true), ("two", "new", true), ("db", "pg", true), ("one", "new", false)])
   func endsThatChangeTogetherAreSettledUnlessADatabaseKeepsItsPassword(old: String, new: String, isJoint: Bool) throws {
     let comparison = try compare(old, new)

@@ -90,6 +90,25 @@ import Testing
   }
 
   @Test(arguments: [
+    ("mongo:7", ["/srv/nfs/a:/data/db", "/srv/nfs/b:/data/configdb"], "", ["shared:/srv/nfs/a", "shared:/srv/nfs/b"]),
+    ("shop/ledger:1", ["/opt/a:/books", "/opt/b:/pages"], "", ["shared:/opt/a", "shared:/opt/b"]),
+    ("shop/ledger:1", ["/opt/a:/books", "/opt/b:/pages"], "--mount-rm /pages", ["shared:/opt/a", "disposable:s_app"]),
+  ])
+  func vouchingForOneFolderLeavesTheOtherOpen(image: String, volumes: [String], flags: String, keys: [String]) throws {
+    let stack = """
+      services:
+        app:
+          image: \(image)
+          volumes: \(volumes)
+          deploy: {placement: {constraints: [node.role==worker]}}
+      """
+    let lab = try PlannedLab(deploying: stack, folders: volumes.map { String($0.prefix { $0 != ":" }) })
+    let move = "service update \(flags) --constraint-rm node.role==worker --constraint-add node.role==manager s_app"
+    for key in keys { #expect(try lab.plan("--max-outage 1m --assume \(key) \(move)").verdict == .cannotTell) }
+    #expect(try lab.plan("--max-outage 1m --assume \(keys[0]) --assume \(keys[1]) \(move)").verdict == .passed)
+  }
+
+  @Test(arguments: [
     ("--restart-condition on-failure", false), ("--restart-condition none", false), ("--restart-max-attempts 5", false),
     ("--restart-max-attempts 5 --restart-window 2m", true), ("--restart-delay 30m", true),
     ("--restart-condition none --replicas 0", true),

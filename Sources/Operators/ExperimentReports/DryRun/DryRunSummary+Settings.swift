@@ -45,10 +45,12 @@ extension DryRunSummary {
         ifNot: loss.text, check: "")
       fact.checkPlace = "its mounts on the nodes"
       if loss.kind != .callFails { return fact }
+      fact.checkPlace = "it on a test swarm"
+      // A call to itself is the service's health check.
+      if loss.detail == loss.service { return fact }
       let evidence = plan.application[loss.service].dependencies.first { $0.service == loss.detail }?.evidence
       fact.subject += " (\(evidence ?? "a variable names it"))"
       fact.ifNot = "its work fails, although its tasks may keep running"
-      fact.checkPlace = "it on a test swarm"
       return fact
     }
   }

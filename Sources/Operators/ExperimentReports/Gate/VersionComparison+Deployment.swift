@@ -22,7 +22,7 @@ extension VersionComparison {
     for loss in assessment.open {
       guard let premise = loss.premise else { continue }
       let text = "It is not known whether \(premise.fact). If not, \(loss.text)."
-      result.doubts.append(.init(kind: loss.kind.rawValue, service: loss.service, text: text))
+      result.doubts.append(.init(kind: acceptedKind(of: loss), service: loss.service, text: text))
     }
     for doubt in changes.doubts where !pair.new.application.ignored.contains(doubt.objectName) {
       if let harm = doubt.evidentHarm {
