@@ -49,7 +49,7 @@ package struct ProxyRoutes: Sendable {
     reading input: ExperimentInputReader
   ) {
     func backendName(at host: String) -> String? {
-      directory.destination(of: host.lowercased(), from: proxy.service.spec).callee?.name
+      directory.answeringService(at: host.lowercased(), from: proxy.service.spec)?.name
     }
     let others = services.map(\.service).filter { $0.name != proxy.service.name }
     let config = readConfiguration(of: proxy, backendName: backendName, reading: input)

@@ -46,10 +46,23 @@ package struct ServiceDirectory: Sendable {
     }
     return meant.name == caller.name ? .local : .unreachable(meant)
   }
+
+  /// Returns the service that answers to a name, which may be another stack's although the caller's own has that name.
+  ///
+  /// Docker asks the caller's networks in the order of their names, so the specs must have names in place of IDs. That it
+  /// asks internal networks last is left out, because no service's spec shows which those are.
+  package func answeringService(at host: String, from caller: ServiceSpec) -> ServiceSpec? {
+    guard case .reachable(let meant, let others) = destination(of: host, from: caller) else { return nil }
+    let networks = caller.joinedNetworks.map(\.target).filter { !hostNetworks.contains($0) }.sorted()
+    let answers = networks.compactMap { network in
+      ([meant] + others).first { $0.joinedNetworks.contains { $0.target == network } }
+    }
+    return answers.first
+  }
 }
 
 extension ServiceDirectory.Destination {
-  /// The service that answers.
+  /// The service that the name stands for, if the caller reaches it.
   package var callee: ServiceSpec? {
     guard case .reachable(let service, _) = self else { return nil }
     return service

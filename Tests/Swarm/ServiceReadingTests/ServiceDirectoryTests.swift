@@ -45,4 +45,13 @@ import Testing
       }
     #expect(found == expected)
   }
+
+  @Test(arguments: [("public", "blog_app"), ("web", "shop_app"), ("shop_default", "shop_app")])
+  func theFirstNetworkByNameAnswers(shared: String, expected: String) {
+    let proxy = Self.service("shop", "proxy", on: "shop_default", shared)
+    let services = [Self.service("blog", "app", on: shared), Self.service("shop", "app", on: "shop_default"), proxy]
+    for order in [services, services.reversed()] {
+      #expect(ServiceDirectory(order).answeringService(at: "app", from: proxy)?.name == expected)
+    }
+  }
 }
