@@ -114,7 +114,10 @@ import Testing
     #expect(up.error.contains("its loopback addresses have changed"))
     #expect(try docker("volume", "ls", "-q", at: "b").out == "kept\n")
     try command.run("stop", "--name", "b")
-    #expect(try command.run("up", "--name", "b").error == "")
+    // Another test's lab may take the new addresses now, so only the folder shows that they were stored.
+    let moved = try String(contentsOfFile: path("labs/b/lab.json"), encoding: .utf8)
+    #expect(try #require(moved.firstMatch(of: /"block":\d+/)).0 != blocks[0])
+    #expect(try command.run("up", "--name", "b").code == 0)
   }
 
   @Test("a lab whose folder is removed by hand ends by itself, and leaves its name free")
