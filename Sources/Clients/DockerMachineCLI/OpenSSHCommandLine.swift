@@ -9,18 +9,19 @@ package struct OpenSSHCommandLine {
   /// The value of `-l` or of `-o User`.
   private var loginName: String?
 
-  /// Makes a login's home a link to root's, so that its files are found under both paths. A home that already holds files
-  /// stays as it is.
-  private static let homeScript: String =
-    #"[ -L "$HOME" ] || rmdir "$HOME" 2>/dev/null; [ -e "$HOME" ] || { mkdir -p /home && ln -s /root "$HOME"; }"#
+  /// Makes the home of `$USER`, and records the login. Release 1.2.0 made a link to `/root`, which becomes a copy of it.
+  private static let homeScript: String = [
+    #"if [ "$(readlink "$HOME")" = /root ]; then cp -a /root "$HOME.new" && rm "$HOME" && mv "$HOME.new" "$HOME"; fi"#,
+    #"mkdir -p "$HOME" "\#(LoginHome.recordPath(of: "$USER"))" \#(LoginHome.recordPath(of: "root"))"#,
+  ].joined(separator: "; ")
 
-  /// The command that runs an ssh session on its node. A login has its own name, and root's rights and files.
+  /// The command that runs an ssh session on its node. A login has its own name and home, and root's rights.
   package var sessionCommand: [String] {
     let script = operands.dropFirst().joined(separator: " ")
     let user = loginName ?? RemoteLocation(destination: operands.first ?? "").user ?? "root"
     if user == "root" { return script.isEmpty ? ["bash"] : ["bash", "-c", script] }
     let variables =
-      ["HOME=" + RemoteLocation.home(of: user)] + ["USER", "LOGNAME", "SSH_LOGIN"].map { "\($0)=\(user)" }
+      ["HOME=" + LoginHome.path(of: user)] + ["USER", "LOGNAME", "SSH_LOGIN"].map { "\($0)=\(user)" }
     let session: String = Self.homeScript + #"; cd "$HOME"; "# + (script.isEmpty ? "bash" : script)
     return ["env"] + variables + ["bash", "-c", session]
   }
@@ -28,17 +29,17 @@ package struct OpenSSHCommandLine {
   /// Returns the command that creates the home for an operand of scp; nil for root. If it fails, so does a copy that
   /// needs the folder, with its own message.
   package func homeCommand(for remote: RemoteLocation) -> [String]? {
-    home(for: remote) == "/root" ? nil : ["env", "HOME=" + home(for: remote), "sh", "-c", Self.homeScript]
+    let user: String = user(of: remote)
+    if user == "root" { return nil }
+    return ["env", "HOME=" + LoginHome.path(of: user), "USER=" + user, "sh", "-c", Self.homeScript]
   }
 
   /// Returns the path on a node that an operand of scp means.
   package func locate(_ remote: RemoteLocation, in files: any SCPFiles) -> SCPLocation {
-    SCPLocation(remote.path(from: home(for: remote)), in: files)
+    SCPLocation(remote.path(from: LoginHome.path(of: user(of: remote))), in: files)
   }
 
-  private func home(for remote: RemoteLocation) -> String {
-    RemoteLocation.home(of: remote.user ?? loginName ?? "root")
-  }
+  private func user(of remote: RemoteLocation) -> String { remote.user ?? loginName ?? "root" }
 
   /// The options that take a value. Source: openssh-portable `ssh.c`, `scp.c`, `sftp.c` and `ssh-keyscan.c`.
   private static let optionsWithValue: [String: String] = [
@@ -96,8 +97,6 @@ package struct RemoteLocation {
   package let host: String
   let user: String?
   private var path: String = ""
-
-  static func home(of user: String) -> String { user == "root" ? "/root" : "/home/" + user }
 
   func path(from home: String) -> String {
     let relative = path == "~" || path.hasPrefix("~/") ? path.dropFirst(2) : path[...]

@@ -75,6 +75,26 @@ import Testing
     #expect(found == ["sent typed bound", "sent typed bound", "kept"])
   }
 
+  @Test func noLoginChangesTheFilesOfAnother() throws {
+    let found = try lines(
+      """
+      for user in prod staging root; do echo $user >f; scp f $user@worker1:; ssh $user@worker1 'mkdir app; cp f app'; done
+      ssh staging@worker1 'rm -rf ~/*; test -e f || echo gone'
+      ssh worker1 'echo $(cat f app/f); rm -rf ~/*; ls'
+      docker cp worker1:/home/prod saved >&2; test -L saved || echo $(cat saved/f saved/app/f)
+      """)
+    #expect(found == ["gone", "root root", "prod prod"])
+  }
+
+  @Test func aHomeThatWasALinkToRootsKeepsItsFiles() throws {
+    let found = try lines(
+      """
+      ssh worker1 'ln -s /root /home/deploy; echo old >f'
+      ssh deploy@worker1 'ls; cat f; rm f'; ssh worker1 cat f
+      """)
+    #expect(found == ["f", "old", "old"])
+  }
+
   @Test func scpWritesIntoTheFileThatExists() throws {
     let found = try lines(
       """

@@ -40,8 +40,9 @@ public struct FileTree: Sendable, Equatable {
   // MARK: Reading
 
   private func storedOrVirtualEntry(_ resolvedPath: String) -> FileEntry? {
-    entries[resolvedPath]
-      ?? (ProcAndSysFiles.isUnderProcOrSys(resolvedPath) ? kernel?.make().entries[resolvedPath] : nil)
+    if let entry = entries[resolvedPath] { return entry }
+    if ProcAndSysFiles.isUnderProcOrSys(resolvedPath) { return kernel?.make().entries[resolvedPath] }
+    return entries[pathOfStoredEntry(for: resolvedPath)]
   }
 
   /// Returns the entry at `path`, following symbolic links, or nil if there is none.
@@ -83,17 +84,23 @@ public struct FileTree: Sendable, Equatable {
     guard let entry = storedOrVirtualEntry(real) else { throw .notFound }
     guard entry.isDirectory else { throw .notDirectory }
     try checkAccess(.read, to: real)
-    let prefix = real == "/" ? "/" : real + "/"
+    let names = storedNames(in: pathOfStoredEntry(for: real))
+    if real == "/root" { return (names + namesBorrowedByRoot).sorted() }
+    guard ProcAndSysFiles.isUnderProcOrSys(real + "/"), let shown = try? kernel?.make().listDirectory(real) else {
+      return names
+    }
+    return (names + shown.filter { !names.contains($0) }).sorted()
+  }
+
+  func storedNames(in resolvedPath: String) -> [String] {
+    let prefix = resolvedPath == "/" ? "/" : resolvedPath + "/"
     var names: [String] = []
     for (key, _) in entries.entries(from: prefix) {
       guard key.hasPrefix(prefix) else { break }
       let name = key.dropFirst(prefix.count)
       if !name.isEmpty && !name.contains("/") { names.append(String(name)) }
     }
-    guard ProcAndSysFiles.isUnderProcOrSys(prefix), let shown = try? kernel?.make().listDirectory(real) else {
-      return names
-    }
-    return (names + shown.filter { !names.contains($0) }).sorted()
+    return names
   }
 
   /// Returns the path with all symbolic links resolved, or nil if it does not exist.
@@ -118,6 +125,7 @@ public struct FileTree: Sendable, Equatable {
     _ path: String, contents bytes: [UInt8], mode: UInt16? = nil, at now: Instant
   ) throws(FileError) {
     let real = try resolvePathForWriting(path)
+    if !isDirectory(real) { try copyIfBorrowed(real) }
     switch entries[real]?.content {
     case .directory: throw .isDirectory
     case .file(let before):
@@ -145,6 +153,7 @@ public struct FileTree: Sendable, Equatable {
   /// Appends bytes to the file at `path`, creating the file if needed.
   public mutating func append(_ path: String, contents bytes: [UInt8], at now: Instant) throws(FileError) {
     let real = try resolvePathForWriting(path)
+    try copyIfBorrowed(real)
     guard let entry = entries[real] else { return try write(path, contents: bytes, at: now) }
     if entry.isDirectory { throw .isDirectory }
     try checkAccess(.write, to: real)
@@ -180,6 +189,7 @@ public struct FileTree: Sendable, Equatable {
   /// Creates a symbolic link at `path` that points to `target`.
   public mutating func createSymlink(_ path: String, to target: String, at now: Instant) throws(FileError) {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
+    try copyIfBorrowed(FileTree.parentDirectory(of: real))
     if entries.contains(real) { throw .exists }
     _ = try resolvePathForWriting(path, followingFinalSymlink: false)
     try insertEntry(FileEntry(.link(target), mode: 0o777, modified: now), at: real)
@@ -188,6 +198,7 @@ public struct FileTree: Sendable, Equatable {
   /// Removes the entry at `path`. A non-empty directory requires `recursive`.
   public mutating func remove(_ path: String, recursive: Bool = false) throws(FileError) {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
+    try copyIfBorrowed(real)
     guard let entry = entries[real] else { throw .notFound }
     if real == "/" { throw .notPermitted }
     try checkRemovable(real)
@@ -198,11 +209,13 @@ public struct FileTree: Sendable, Equatable {
       for key in inside { removeEntry(key) }
     }
     removeEntry(real)
+    stopBorrowing(real)
   }
 
   /// Moves `source` to `target`, replacing an existing file or empty directory.
   public mutating func move(_ source: String, to target: String) throws(FileError) {
     let from = try resolveSymlinks(source, followingFinalSymlink: false)
+    try copyIfBorrowed(from)
     guard let entry = entries[from] else { throw .notFound }
     try checkRemovable(from)
     let to = try resolvePathForWriting(target, followingFinalSymlink: false)
@@ -220,6 +233,7 @@ public struct FileTree: Sendable, Equatable {
       logWrite(.content, at: key)
       logWrite(.content, at: newKey)
     }
+    stopBorrowing(from)
   }
 
   /// Sets the permission bits of the entry at `path`.
@@ -227,6 +241,7 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolveSymlinks(path)
     try checkWritable(real)
     if !currentUserOwns(real) { throw .notPermitted }
+    try copyIfBorrowed(real)
     if entries.update(real, { $0.mode = mode }) == nil { throw .notFound }
     logWrite(.attributes, at: real)
   }
@@ -236,6 +251,7 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
     try checkWritable(real)
     if !mayChangeOwner(of: real, to: user, group: group) { throw .notPermitted }
+    try copyIfBorrowed(real)
     let found: Void? = entries.update(real) {
       $0.user = user
       $0.group = group
@@ -273,7 +289,7 @@ public struct FileTree: Sendable, Equatable {
     freeSpace = freeSpace.map { $0 - count }
   }
 
-  private mutating func insertEntry(_ entry: FileEntry, at resolvedPath: String) throws(FileError) {
+  mutating func insertEntry(_ entry: FileEntry, at resolvedPath: String) throws(FileError) {
     var entry = entry
     if let user {
       let directory = FileTree.parentDirectory(of: resolvedPath)
@@ -304,6 +320,7 @@ public struct FileTree: Sendable, Equatable {
   public mutating func touch(_ path: String, at now: Instant) throws(FileError) {
     let real = try resolvePathForWriting(path)
     if !currentUserOwns(real) { try checkAccess(.write, to: real) }
+    try copyIfBorrowed(real)
     if entries.update(real, { $0.modified = now }) == nil { try write(path, contents: [], at: now) }
     logWrite(.attributes, at: real)
   }
@@ -338,7 +355,7 @@ public struct FileTree: Sendable, Equatable {
     normalizedPath(path.hasPrefix("/") ? path : directory + "/" + path)
   }
 
-  private func descendantPaths(of resolvedPath: String) -> [String] {
+  func descendantPaths(of resolvedPath: String) -> [String] {
     let prefix = resolvedPath == "/" ? "/" : resolvedPath + "/"
     var keys: [String] = []
     for (key, _) in entries.entries(from: prefix) {
@@ -349,7 +366,8 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Resolves a path for writing. Its parent directory must exist, but the file need not.
-  private func resolvePathForWriting(_ path: String, followingFinalSymlink followingLast: Bool = true) throws(FileError)
+  private mutating func resolvePathForWriting(_ path: String, followingFinalSymlink followingLast: Bool = true)
+    throws(FileError)
     -> String
   {
     let real = try resolveSymlinks(path, followingFinalSymlink: followingLast)
@@ -364,6 +382,7 @@ public struct FileTree: Sendable, Equatable {
     let parent = slash == real.startIndex ? "/" : String(real[..<slash])
     guard let directory = storedOrVirtualEntry(parent) else { throw .notFound }
     if !directory.isDirectory { throw .notDirectory }
+    try copyIfBorrowed(parent)
     return real
   }
 
@@ -373,10 +392,11 @@ public struct FileTree: Sendable, Equatable {
   {
     // Fast path: most paths contain no link, so one lookup is enough.
     let plain = FileTree.normalizedPath(path)
-    if let entry = entries[plain], !followingLast || !entry.isLink { return plain }
+    let stored = entries[plain] ?? entries[pathOfStoredEntry(for: plain)]
+    if let entry = stored, !followingLast || !entry.isLink { return plain }
     if plain.utf8.count > FileTree.longestPath { throw .nameTooLong }
     // A new name in an existing directory contains no link either.
-    if path == plain, entries[plain] == nil, entries[FileTree.parentDirectory(of: plain)]?.isDirectory == true {
+    if path == plain, stored == nil, entries[FileTree.parentDirectory(of: plain)]?.isDirectory == true {
       return plain
     }
     var rest = path.split(separator: "/").map(String.init)
@@ -390,8 +410,9 @@ public struct FileTree: Sendable, Equatable {
         continue
       }
       let here = "/" + (done + [part]).joined(separator: "/")
-      guard case .link(let target)? = entries[here]?.content, followingLast || !rest.isEmpty else {
-        if let entry = entries[here], !entry.isDirectory, !rest.isEmpty { throw .notDirectory }
+      let entry = entries[pathOfStoredEntry(for: here)]
+      guard case .link(let target)? = entry?.content, followingLast || !rest.isEmpty else {
+        if let entry, !entry.isDirectory, !rest.isEmpty { throw .notDirectory }
         done.append(part)
         continue
       }

@@ -54,7 +54,7 @@ extension FileTree {
       let parent = FileTree.parentDirectory(of: path)
       if let entry { try? makeDirectory(parent, createsParents: true, at: entry.modified) }
       guard path != "/", entries[parent]?.isDirectory == true else { continue }
-      if entry?.isDirectory != true { try? remove(path, recursive: true) }
+      if entry?.isDirectory != true, entries.contains(path) { try? remove(path, recursive: true) }
       entries[path] = entry
       logWrite(.content, at: path)
     }
