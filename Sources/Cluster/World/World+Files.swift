@@ -60,6 +60,15 @@ extension World {
     applyFileWritesFromNodeContainers()
   }
 
+  /// Erases a machine's own disk. What is mounted into it is no part of that, and appears on the empty disk again.
+  mutating func wipeDiskKeepingMounts(of host: HostID) {
+    let container: ContainerID? = fleet.container(of: host)
+    // The container's earlier view would make the missing files look deleted by the machine.
+    if let container { nodeSlots[laptop].node.mutateEngineWithoutEvents { $0.removeNodeFileCopy(of: container) } }
+    mutateNodeAndScheduleEffects(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
+    if let container { refreshNodeFiles(of: host, shownIn: container) }
+  }
+
   /// Returns the paths that are mounted read-only into a node's container. Its prompts and containers must not write there.
   public func readOnlyPaths(of host: HostID) -> [String] {
     guard hasLaptop, let container = fleet.container(of: host) else { return [] }

@@ -14,6 +14,11 @@ extension Engine {
     for id in memory.nodeViews.keys { syncNodeFilesWithMounts(of: id, at: now) }
   }
 
+  /// Returns whether the user's file or folder at `path` has ever been uploaded.
+  public func hasUploadedFiles(at path: String) -> Bool {
+    UploadedFiles(in: disk.machineFiles).contains(FileTree.normalizedPath(path))
+  }
+
   /// A sentence for each file that both the user and the lab have changed, for as long as the lab's version is there.
   public var uploadConflicts: [String] {
     filesOnlyInLab.filter { $0.path.includes(UploadedFiles.copySuffix) }.map { container, path in

@@ -1,15 +1,8 @@
 import Archives
-import Crypto
 import EngineTypes
 import LabStore
 import OSSupport
 import SimBase
-
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
 
 /// Uploads the user's real files into the simulation for bind mounts such as `-v ./stack:/stack`.
 ///
@@ -19,20 +12,21 @@ import SimBase
 /// The laptop's engine merges it with what containers have written (`UploadedFiles`). Nothing is written back.
 /// System paths such as `/proc` and `/usr` keep the simulated machine's content.
 final class BindMountUploader {
+  /// A request that uploads files, and the receiver of its response.
+  typealias Upload = (request: EngineRequest, answer: LocalResponseCollector)
+
   /// For each bind-mount source path, a digest of its files' metadata at the time of the last upload.
   private var uploadedDigests: [String: [UInt8]] = [:]
   private let log: (String) -> Void
   private var folder: LabFolder?
-  /// The mount sources that have already been logged as too large.
-  private var loggedAsTooLarge: Set<String> = []
+  /// The mount sources whose last upload could not be stored.
+  private var refusedSources: Set<String> = []
   private var reportedConflicts: Set<String> = []
 
   /// The host paths that the user has specified as bind-mount sources in Docker API requests.
   private lazy var named = Set(
     (folder.flatMap { try? JSON.parse(Files.read($0.mountsPath)).array } ?? []).compactMap(\.string))
 
-  private static let mostBytes = 32 << 20
-  private static let mostFiles = 5_000
   private static let systems = [
     "/bin", "/boot", "/dev", "/etc", "/lib", "/lib64", "/proc", "/run", "/sbin", "/sys", "/usr", "/var/lib/docker",
     "/var/log", "/var/run",
@@ -42,8 +36,7 @@ final class BindMountUploader {
 
   /// Returns the file uploads that must be submitted before `request`. The `existingMountSources` closure returns the
   /// bind-mount source paths of the existing containers.
-  func fileUploadRequests(before request: EngineRequest, existingMountSources binds: () -> [String]) -> [EngineRequest]
-  {
+  func uploads(before request: EngineRequest, existingMountSources binds: () -> [String]) -> [Upload] {
     guard BindMountUploader.mayTriggerContainerFileRead(request), request.header(EngineRequest.promptHeader) == nil
     else {
       return []
@@ -52,7 +45,7 @@ final class BindMountUploader {
     let sources = Set(old + BindMountUploader.bindMountSources(in: request)).filter(
       BindMountUploader.isNonSystemAbsolutePath)
     persistTrustedBindMountPaths(sources)
-    return sources.sorted().compactMap(makeUploadRequest)
+    return sources.sorted().compactMap(makeUpload)
   }
 
   /// Associates this uploader with a lab, and marks the source paths of the lab's existing bind mounts as trusted. The
@@ -106,109 +99,43 @@ final class BindMountUploader {
       && !systems.contains { path == $0 || path.hasPrefix($0 + "/") }
   }
 
-  /// Returns the request that uploads a mount source, or nil if the source is unchanged, missing or too large.
-  private func makeUploadRequest(_ source: String) -> EngineRequest? {
-    var reader = BindMountFolderReader(mostBytes: BindMountUploader.mostBytes, mostFiles: BindMountUploader.mostFiles)
-    guard reader.tryScanWithinLimits(at: source) else {
-      if reader.isFull, loggedAsTooLarge.insert(source).inserted {
-        log(
-          "\(source) is not shown to containers: it holds more than \(BindMountUploader.mostFiles) files or "
-            + "\(BindMountUploader.mostBytes >> 20) MiB. Mount a smaller folder.")
-      }
-      return nil
-    }
-    if uploadedDigests[source] == reader.metadataDigest { return nil }
+  /// Returns the upload of a mount source, or nil if the source is unchanged, missing or too large.
+  private func makeUpload(of source: String) -> Upload? {
+    var reader = BindMountFolderReader()
+    guard reader.tryScanWithinLimits(at: source), uploadedDigests[source] != reader.metadataDigest else { return nil }
     uploadedDigests[source] = reader.metadataDigest
+    refusedSources.remove(source)
+    let answer = LocalResponseCollector()
+    answer.changed = { [self] answer in
+      guard answer.response.status >= 400 else { return }
+      uploadedDigests[source] = nil
+      refusedSources.insert(source)
+    }
     let path = PercentEncoding.encode(source)
-    return EngineRequest("PUT", "/lab/files?path=\(path)", body: reader.makeTarArchive().bytes)
-  }
-}
-
-/// Reads a file, or a folder recursively.
-private struct BindMountFolderReader {
-  private struct ScannedFile {
-    var path: String
-    var name: String
-    var facts: stat
+    return (EngineRequest("PUT", "/lab/files?path=\(path)", body: reader.makeTarArchive().bytes), answer)
   }
 
-  private let mostBytes: Int
-  private let mostFiles: Int
-  private var found: [ScannedFile] = []
-  private var bytes = 0
-  /// Whether the byte or file limit was exceeded.
-  private(set) var isFull = false
-  /// A digest of the files' metadata, used to detect changes.
-  private(set) var metadataDigest: [UInt8] = []
-
-  init(mostBytes: Int, mostFiles: Int) {
-    self.mostBytes = mostBytes
-    self.mostFiles = mostFiles
-  }
-
-  /// Scans the path. Returns false if it is missing or exceeds the limits.
-  mutating func tryScanWithinLimits(at path: String) -> Bool {
-    // Docker follows a link that is the mount's source.
-    scanEntry(at: Files.resolvingSymlinks(path), archivePath: "")
-    if isFull || found.isEmpty { return false }
-    var text = ""
-    for one in found {
-      let time = one.facts.modified
-      text += "\(one.name)\u{0}\(one.facts.st_mode) \(one.facts.st_size) \(one.facts.st_ino) \(time)\n"
-    }
-    metadataDigest = SHA256.digest(text.utf8)
-    return true
-  }
-
-  private mutating func scanEntry(at path: String, archivePath name: String) {
-    var facts = stat()
-    guard !isFull, lstat(path, &facts) == 0 else { return }
-    let kind = facts.st_mode & S_IFMT
-    // Skip sockets, pipes and devices.
-    guard [S_IFREG, S_IFDIR, S_IFLNK].contains(kind) else { return }
-    if kind == S_IFREG { bytes += Int(facts.st_size) }
-    found.append(ScannedFile(path: path, name: name, facts: facts))
-    if bytes > mostBytes || found.count > mostFiles { return isFull = true }
-    if kind != S_IFDIR { return }
-    for child in Files.allEntryNames(in: path).sorted() {
-      scanEntry(at: path + "/" + child, archivePath: name + "/" + child)
+  /// Returns a sentence for each mount source whose files the lab cannot keep current.
+  func outdatedSources(among sources: [String], wasUploaded: (String) -> Bool) -> [String] {
+    Set(sources).filter(Self.isNonSystemAbsolutePath).sorted().compactMap { source in
+      obstacle(toUploading: source, wasUploaded: wasUploaded(source)).map { "\(source) is not kept current: \($0)" }
     }
   }
 
-  func makeTarArchive() -> TarArchive {
-    var archive = TarArchive()
-    for one in found {
-      let kind: TarArchive.Item.Kind
-      switch one.facts.st_mode & S_IFMT {
-      case S_IFDIR: kind = .directory
-      case S_IFLNK: kind = .link(BindMountFolderReader.symlinkTarget(of: one.path))
-      default:
-        // Skip files that are unreadable or were deleted since the scan.
-        guard let bytes = try? Files.read(one.path) else { continue }
-        kind = .file(bytes)
-      }
-      archive.add(
-        TarArchive.Item(
-          path: "." + one.name, kind: kind, mode: UInt16(one.facts.st_mode & 0o7777),
-          seconds: one.facts.modified / 1_000_000_000))
+  private func obstacle(toUploading source: String, wasUploaded: Bool) -> String? {
+    if hasPrompts, !named.contains(source) {
+      return wasUploaded ? "a saved lab reads a folder of this computer only after you mount it into a container" : nil
     }
-    return archive
-  }
-
-  private static func symlinkTarget(of path: String) -> String {
-    var buffer = [CChar](repeating: 0, count: 4_096)
-    let count = readlink(path, &buffer, buffer.count)
-    return String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
-  }
-}
-
-extension stat {
-  /// The modification time, in nanoseconds since 1970.
-  fileprivate var modified: Int64 {
-    #if canImport(Darwin)
-      Int64(st_mtimespec.tv_sec) * 1_000_000_000 + Int64(st_mtimespec.tv_nsec)
-    #else
-      Int64(st_mtim.tv_sec) * 1_000_000_000 + Int64(st_mtim.tv_nsec)
-    #endif
+    if refusedSources.contains(source) { return "the lab could not store its files. Free some disk space" }
+    var reader = BindMountFolderReader()
+    if reader.tryScanWithinLimits(at: source) {
+      return reader.unreadablePath.map { "you have no permission to read \($0)" }
+    }
+    if reader.isFull {
+      return
+        "it holds more than \(BindMountFolderReader.mostFiles) files or \(BindMountFolderReader.mostBytes >> 20) MiB. "
+        + "Move what the lab does not need out of it"
+    }
+    return wasUploaded ? "it no longer exists. If you have moved it, put a link to it at that path" : nil
   }
 }

@@ -54,11 +54,15 @@ extension LabServer: HTTPService {
     let isForNode = node != laptop
     if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
     let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
-    for showing in laptopFiles.fileUploadRequests(before: looking, existingMountSources: world.bindMountedHostPaths) {
-      submitInput(
-        .request(
-          registerRequest(replyingTo: .local(LocalResponseCollector()), engineRequest: showing), node: laptop, showing))
+    for (upload, answer) in laptopFiles.uploads(before: looking, existingMountSources: world.bindMountedHostPaths) {
+      submitInput(.request(registerRequest(replyingTo: .local(answer), engineRequest: upload), node: laptop, upload))
     }
+  }
+
+  /// A sentence for each mounted folder of the user that the lab cannot keep current.
+  var outdatedMounts: [String] {
+    if plan.isConfined { return [] }
+    return laptopFiles.outdatedSources(among: world.bindMountedHostPaths(), wasUploaded: world.hasUploadedFiles)
   }
 
   /// Writes a large body to disk on another thread, then calls the completion handler. Other requests are not blocked,

@@ -30,7 +30,7 @@ import World
 /// | `GET /files`, `POST /files` | a node's files, for prompts |
 /// | `POST /select {"nodes":S}` | the `names` of the nodes that a selector matches |
 /// | `GET /unmodelled` | what is in use and not modelled |
-/// | `POST /conflicts` | the mounted files that both the user and the lab have changed, since the last such request |
+/// | `POST /conflicts` | the mounted files that both the user and the lab have changed, since the last such request, and the mounts that are out of date |
 /// | `POST /stop` | writes the lab's state and ends the process |
 ///
 /// Errors are a status and `{"message":"…"}`, as in the Engine API. `CrossSiteRequestFilter` rejects requests from web pages.
@@ -52,10 +52,10 @@ extension LabServer: DashboardServerDelegate {
     case ("GET", "/machines"): sendJSONResponse(to: connection, body: machinesJSON)
     case ("POST", "/select"): sendNodes(matching: body["nodes"].string ?? "", to: connection)
     case ("GET", "/unmodelled"):
-      sendJSONResponse(
-        to: connection, body: encodeJSONObject { $0.field("notModelled", world.unmodelledSettingDescriptions()) })
+      let gaps = world.unmodelledSettingDescriptions() + outdatedMounts
+      sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("notModelled", gaps) })
     case ("POST", "/conflicts"):
-      let conflicts = laptopFiles.takeUnreported(of: world.uploadConflicts())
+      let conflicts = laptopFiles.takeUnreported(of: world.uploadConflicts()) + outdatedMounts
       sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("conflicts", conflicts) })
     case ("GET", "/clock"): sendJSONResponse(to: connection, body: clockAndWaitsJSON)
     case ("GET", "/off"):

@@ -58,4 +58,27 @@ import Testing
     ).lines
     #expect(lines == ["/stack/a.lab-copy", "/etc/alone.lab-copy", "silent", "user node user node", "2", "0"])
   }
+
+  @Test func aWipeErasesTheDiskAndLeavesItsMounts() throws {
+    let lines = try Command().script(
+      Self.start + """
+        on_node 'echo mine >/stack/new; touch /srv/own'
+        for fault in wipe restart kill wipe restart; do swarmlab chaos $fault manager; swarmlab clock advance 30s; done >&2
+        echo $(on_node 'cat /stack/* /etc/alone; ls /srv')
+        """
+    ).lines
+    #expect(lines == ["given given mine given"])
+  }
+
+  @Test func aFolderThatIsNotKeptCurrentIsNamedUntilItIsAgain() throws {
+    let lines = try Command().script(
+      Self.start + """
+        look() { { on_node 'cat /stack/a'; swarmlab status; } 2>&1 | grep -oE '^given|^new|32 MiB|no longer exists' | xargs; }
+        dd if=/dev/zero of=stack/dump bs=1 count=1 seek=40000000 2>/dev/null; echo new >stack/a; look
+        rm stack/dump; mv stack moved; look
+        ln -s moved stack; look
+        """
+    ).lines
+    #expect(lines == ["given 32 MiB 32 MiB", "given no longer exists no longer exists", "new"])
+  }
 }

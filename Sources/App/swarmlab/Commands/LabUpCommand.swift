@@ -215,6 +215,7 @@ struct LabUpCommand: ParsableCommand {
         CommandLineIO.writeError("swarmlab: \(error)")
         hasSetupFailed = true
       }
+      MountNoticePrinter.printNotices(of: folder)
       ready(folder, plan, isNew)
     }
     let copied = source?.configuration

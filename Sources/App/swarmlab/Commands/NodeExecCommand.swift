@@ -66,7 +66,7 @@ enum BuiltInDockerCLIRunner {
     if arguments == ["system", "dial-stdio"], host.hasPrefix("unix://") {
       return EngineSocketRelay(path: String(host.dropFirst("unix://".count))).run()
     }
-    defer { UploadConflictPrinter.printNewConflicts(ofDockerHost: host) }
+    defer { MountNoticePrinter.printNotices(ofDockerHost: host) }
     return ExitCode(
       DockerCommandLine.run(arguments, in: makeTerminalHost(dockerHost: host), plugins: [ComposeCommandLine.plugin]))
   }

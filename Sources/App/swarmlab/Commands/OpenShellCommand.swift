@@ -41,6 +41,7 @@ struct OpenShellCommand: ParsableCommand {
       folder: folder, lab: lab.name, node: node ?? "laptop", host: host, proxy: proxy, isOnlyForNodes: onlyNodes)
     // The user's own docker cannot explain that it waits for a paused clock.
     PausedClockWarningPrinter.printIfPaused(folder)
+    MountNoticePrinter.printNotices(of: folder)
     try environment.execShell(running: command)
   }
 }

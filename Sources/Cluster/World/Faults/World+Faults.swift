@@ -64,7 +64,7 @@ extension World {
     case .wipe(let host):
       // A machine that is already down can be wiped too.
       let isNew = crashMachineIfPoweredOn(host, losingPower: false)
-      mutateNodeAndScheduleEffects(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
+      wipeDiskKeepingMounts(of: host)
       if isNew { addActiveFault(timedFault) }
       healFaults { if case .firewall(host, _) = $0.fault { true } else { false } }
     case .restart(let host): boot(host)

@@ -195,6 +195,10 @@ package class LabServerSimulation {
   /// Returns the paths on the user's machine that are bind-mounted into containers on the simulated client machine.
   package func bindMountedHostPaths() -> [String] { world.hasLaptop ? world[world.laptop].engine.mountedPaths : [] }
 
+  package func hasUploadedFiles(at path: String) -> Bool {
+    world.hasLaptop && world[world.laptop].engine.hasUploadedFiles(at: path)
+  }
+
   // MARK: Faults
 
   /// Predicts the result of a `chaos` command line, without applying it.

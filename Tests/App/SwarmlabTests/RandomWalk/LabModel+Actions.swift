@@ -25,7 +25,7 @@ extension LabModel {
     case .volume: changeVolume(action)
     case .nodeFile: changeFile(action)
     case .mountedFile: state.isMountDetached ? nil : changeMountedFile(action)
-    case .homeFile: runningNode(action).map { writeInHome(action, on: $0) }
+    case .homeFile: runningNode(action).map { changeHome(action, on: $0) }
     case .read: read(action)
     case .pullLockedImage: runningNode(action).map(pullLockedImage)
     case .builtProgram: useBuiltProgram(action)
@@ -33,6 +33,7 @@ extension LabModel {
     case .restore: restore(action)
     case .lessonResponse: respondToLesson(action)
     case .nodeDown: oneCommand(takeNodeDown(action), after: before)
+    case .wipe: wipe(action)
     case .nodeUp: bringNodesUp()
     case .nodeRestart: restartNode(action)
     case .slowNode: oneCommand(toggleSlowNode(action), after: before)
@@ -174,14 +175,21 @@ extension LabModel {
     return [inShell(of: node, change, variant: action.variant)]
   }
 
-  private mutating func writeInHome(_ action: WalkAction, on node: String) -> [String] {
+  /// Writes or deletes a file in one user's home, which changes no other user's.
+  private mutating func changeHome(_ action: WalkAction, on node: String) -> [String] {
+    let user = Facts.logins[chosenBy: action.item / 2]
     let name = "walk\(action.item % 2)"
-    state.facts["home \(node):\(name)"] = action.text
-    let ways = [
-      "ssh deploy@\(node) \"echo \(action.text) >\(name)\"",
-      "echo \(action.text) >local; scp local deploy@\(node):\(name)",
-    ]
-    return ["swarmlab shell --only-nodes -c '\(ways[chosenBy: action.variant])'"]
+    let key = "home \(node):\(user)/\(name)"
+    var script = [
+      "ssh \(user)@\(node) \"echo \(user)-\(action.text) >\(name)\"",
+      "echo \(user)-\(action.text) >local; scp local \(user)@\(node):\(name)",
+    ][chosenBy: action.variant]
+    state.facts[key] = "\(user)-\(action.text)"
+    if action.variant % 5 == 0 {
+      state.facts[key] = nil
+      script = "ssh \(user)@\(node) rm -f \(name)"
+    }
+    return ["swarmlab shell --only-nodes -c '\(script)'"]
   }
 
   /// Looks at a node, or sets modes there. Neither changes a fact.
@@ -267,6 +275,26 @@ extension LabModel {
     let down = state.nodes.filter { !state.runningNodes.contains($0) }
     for node in down { state.facts["node \(node)"] = "up" }
     return down.isEmpty ? nil : down.map { "swarmlab chaos restart \($0)" } + [Self.settle]
+  }
+
+  /// Wipes the machine that mounts the user's folder, which changes no fact, or a worker, which then joins anew.
+  private mutating func wipe(_ action: WalkAction) -> [String]? {
+    let isMounter = state.facts["node mounter"] != nil && action.variant % 3 != 0
+    let node = isMounter ? "mounter" : state.workers[chosenBy: action.node]
+    let commands = ["swarmlab chaos wipe \(node)", "swarmlab chaos restart \(node)", Self.settle]
+    if isMounter { return commands }
+    guard state.hasQuorum, let manager = state.runningManagers.first else { return nil }
+    state.facts = state.facts.filter { !$0.key.contains(" \(node):") && $0.key != "engine \(node)" }
+    state.facts["node \(node)"] = "up"
+    state.programAnswers[node] = nil
+    // A backup from before would not know the new member.
+    state.backup = nil
+    return commands + [
+      // The node of a restored capture may have begun with another version.
+      "swarmlab exec \(node) apt-get install -y --allow-downgrades 'docker-ce=5:28.*'",
+      "swarmlab exec \(manager) docker node rm -f \(node)",
+      "swarmlab exec \(node) $(swarmlab exec \(manager) docker swarm join-token worker | grep -e --token)", Self.settle,
+    ]
   }
 
   private func restartNode(_ action: WalkAction) -> [String]? {

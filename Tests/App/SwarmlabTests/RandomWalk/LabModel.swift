@@ -3,6 +3,7 @@ typealias Facts = [String: String]
 
 extension Facts {
   static let objectKinds = ["config", "secret", "network", "service"]
+  static let logins = ["root", "deploy", "staging"]
 
   /// The facts that the managers hold.
   var swarmPart: Facts { filter { (Self.objectKinds + ["member"]).contains(String($0.key.prefix { $0 != " " })) } }

@@ -91,9 +91,13 @@ struct LabObserver {
       let text = files.readText("/mounted/\(name)")?.trimmed() ?? ""
       if !text.hasPrefix("user-") { facts["mounted \(text)"] = "" }
     }
-    for name in try files.listDirectory("/root") where name.hasPrefix("walk") {
-      let texts = Set(["/root", "/home/deploy"].map { files.readText("\($0)/\(name)")?.trimmed() ?? "missing" })
-      facts["home \(node):\(name)"] = texts.sorted().joined(separator: " and ")
+    for user in Facts.logins {
+      let home = LoginHome.path(of: user)
+      for name in (try? files.listDirectory(home)) ?? [] where name.hasPrefix("walk") {
+        let text = files.readText("\(home)/\(name)")?.trimmed() ?? ""
+        let isBorrowed = user == "root" && Facts.logins.dropFirst().contains { text.hasPrefix($0) }
+        if !isBorrowed { facts["home \(node):\(user)/\(name)"] = text }
+      }
     }
     for name in try files.listDirectory("/var/lib/docker/volumes") {
       facts["volume \(node):\(name)"] = files.readText("/var/lib/docker/volumes/\(name)/_data/f")?.trimmed() ?? ""

@@ -7,7 +7,7 @@ import SimBase
 struct WalkAction: Equatable {
   enum Kind: CaseIterable {
     case swarmObject, volume, nodeFile, mountedFile, homeFile, read, pullLockedImage, backUp, restore, lessonResponse
-    case builtProgram
+    case builtProgram, wipe
     case nodeDown, nodeUp, nodeRestart, slowNode, firewallRule, grow, upgrade, scriptedMachine
     case stopAndUp, killServer, replaceAndBringBack
     case rewindCommand, rewindToInstant, undoRewind
@@ -17,8 +17,8 @@ struct WalkAction: Equatable {
     var weight: Int {
       switch self {
       case .swarmObject, .killServer: 7
-      case .nodeFile, .mountedFile, .volume, .read: 5
-      case .builtProgram, .homeFile, .nodeRestart, .nodeUp, .rewindCommand, .lessonResponse: 3
+      case .nodeFile, .mountedFile, .homeFile, .volume, .read: 5
+      case .builtProgram, .wipe, .nodeRestart, .nodeUp, .rewindCommand, .lessonResponse: 3
       case .stopAndUp, .rewindToInstant, .undoRewind, .openSaved, .restore, .upgrade, .pullLockedImage,
         .scriptedMachine:
         2
