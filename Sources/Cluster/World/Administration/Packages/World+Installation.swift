@@ -14,7 +14,7 @@ extension World {
   {
     let operands = command.arguments.filter { !$0.hasPrefix("-") }
     switch command.name {
-    case "yum", "dnf": return try runYum(&command, operands: operands)
+    case "yum", "dnf": return try runYum(&command)
     case "add-apt-repository", "yum-config-manager": return Self.notice(Self.needsNoRepository)
     case "amazon-linux-extras" where operands.contains("docker"): return Self.notice(Self.hasDocker)
     case "apt-key" where ["add", "adv", "fingerprint", "list"].contains(operands.first):
@@ -32,41 +32,11 @@ extension World {
     }
   }
 
-  private static let hasDocker: String = "Docker is installed on this node already, so nothing is changed"
-  private static let needsNoRepository: String = "a node has Docker's packages already, so no repository is added"
+  static let hasDocker: String = "Docker is installed on this node already, so nothing is changed"
+  static let needsNoRepository: String = "a node has Docker's packages already, so no repository is added"
 
-  private static func notice(_ text: String) -> NodeAdminCommandResult {
+  static func notice(_ text: String) -> NodeAdminCommandResult {
     NodeAdminCommandResult(error: "swarmlab: \(text)\n")
-  }
-
-  /// Installs the packages that are not Docker's with apt, which makes their tools available.
-  private mutating func runYum(_ command: inout NodeAdminCommand, operands: [String]) throws(NodeAdminCommandError)
-    -> NodeAdminCommandResult
-  {
-    let others = operands.dropFirst().filter { name in
-      !["docker", "containerd", "moby", "podman", "runc"].contains(where: name.hasPrefix) && !name.contains("/")
-    }
-    switch operands.first {
-    case "install" where !others.isEmpty:
-      var apt = NodeAdminCommand(["apt-get", "install", "-y", "-qq"] + others, on: command.host)
-      _ = try runPackageCommand(&apt)
-      return Self.notice("this node runs Debian, so apt has installed \(others.joined(separator: " "))")
-    case "install": return Self.notice(Self.hasDocker)
-    case "list" where others.isEmpty && operands.count > 1:
-      var apt = NodeAdminCommand(["apt-cache", "madison"] + operands.dropFirst(), on: command.host)
-      var reply = Self.notice("this node runs Debian, so these are apt's versions")
-      reply.output = try runPackageCommand(&apt).output
-      return reply
-    case "remove", "erase":
-      guard others.isEmpty, operands.allSatisfy({ DockerPackage.matching($0).isEmpty }) else {
-        throw command.unsupportedError("removing an installed package", use: "skip this step")
-      }
-      return Self.notice("a node has no old Docker packages, and its own Docker stays")
-    case "config-manager": return Self.notice(Self.needsNoRepository)
-    case "update", "upgrade", "check-update", "makecache", "clean":
-      return Self.notice("this node runs Debian, so nothing is changed; `apt list` shows Docker's upgrades")
-    default: throw command.unsupportedError("this form", use: "this node runs Debian, so use `apt`")
-    }
   }
 
   private mutating func writePlaceholderKey(_ command: NodeAdminCommand, to path: String?) throws(NodeAdminCommandError)

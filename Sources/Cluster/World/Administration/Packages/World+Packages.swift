@@ -12,12 +12,16 @@ extension World {
     return plan.nodes[host.index].daemon.installedEngineVersion(in: self[host].engine.machineFiles)
   }
 
+  func packageDatabase(of host: HostID) throws(NodeAdminCommandError) -> NodePackageDatabase {
+    try NodePackageDatabase(files: self[host].engine.machineFiles, flags: plan.nodes[host.index].daemon)
+  }
+
   mutating func runPackageCommand(_ command: inout NodeAdminCommand) throws(NodeAdminCommandError)
     -> NodeAdminCommandResult
   {
     if command.progress != nil { return restartDockerAfterInstallation(&command) }
     let host: HostID = command.host
-    let database = try NodePackageDatabase(files: self[host].engine.machineFiles, flags: plan.nodes[host.index].daemon)
+    let database = try packageDatabase(of: host)
     var apt = Apt(
       command, database: database, files: files(of: host), isDiskFull: isDiskFull(on: host), at: now)
     var reply = try apt.run()
