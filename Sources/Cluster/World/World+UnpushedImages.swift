@@ -27,6 +27,8 @@ extension World {
       let mayBeRelease = tag == "latest" || tag.contains(".") || tags.contains { $0.name == tag && !$0.isOwn }
       return !mayBeRelease && tags.contains { $0.name == tag } ? .absent : nil
     }
-    return isPushed || reference.domain != "docker.io" ? .absent : .noSuchRepository
+    if reference.domain == "docker.io" { return isPushed ? .absent : .noSuchRepository }
+    // A build says nothing about the other tags in a team's own registry.
+    return tags.contains { $0.name == tag } ? .absent : nil
   }
 }
