@@ -74,6 +74,20 @@ extension Engine {
   /// Adds an image to the image store.
   public mutating func storeImage(_ image: Image) { disk.images[image.id] = image }
 
+  /// Frees the unpacked files of an image that a build has gone past and, unless it is kept for the cache, the image itself.
+  /// An image that is in use stays as it is.
+  public mutating func releaseBuildStep(_ id: ImageID, keepingImage: Bool) {
+    guard containerCount(usingImage: id) == 0, tagsAndDigests(of: id).tags.isEmpty else { return }
+    memory.freshFiles[id] = nil
+    memory.personas[id] = nil
+    guard !keepingImage, let image = disk.images.removeValue(id) else { return }
+    for child in childImages(of: id) {
+      disk.images[existing: child.id].parent = image.parent
+      // No single step leads to it from its new parent, so the cache must not offer it.
+      disk.images[existing: child.id].step = []
+    }
+  }
+
   /// Tags an image, moving the tag from any other image that had it.
   public mutating func assignTag(to id: ImageID, reference: ImageReference, at now: Instant) {
     disk.imageNames[reference.withDefaultTag.familiar] = id

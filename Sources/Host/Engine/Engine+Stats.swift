@@ -157,12 +157,9 @@ extension Engine {
     }
     entries.reverse()
     // Parent images that were built locally appear in the history with their IDs.
-    var step = 0
-    var ancestor: Image? = image
-    while let made = ancestor, entries.indices.contains(step) {
-      entries[step].image = made.id
-      ancestor = made.parent.flatMap { disk.images[$0] }
-      step += 1
+    for ancestor in sequence(first: image, next: { $0.parent.flatMap { disk.images[$0] } }) {
+      let row = entries.count - ancestor.history.count
+      if entries.indices.contains(row) { entries[row].image = ancestor.id }
     }
     return entries
   }

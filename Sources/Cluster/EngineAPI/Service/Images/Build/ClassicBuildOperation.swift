@@ -38,6 +38,10 @@ struct ClassicBuildOperation: PendingAPIOperation {
   private var stages: [(name: String?, image: Image?)] = []
   private var change = ImageConfigEditor(ImageConfig())
   private var missesCache = false
+  /// The image on which the current step has made another.
+  private var superseded: ImageID?
+  /// The number of the step with which the current stage began.
+  private var stageStart: Int = 0
   private var wait: AwaitedBuildWork?
   /// The output that a quiet build has suppressed; it is sent if the build fails.
   private var suppressedOutput = DatePlaceholderBuffer()
@@ -129,7 +133,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
         if let next = work.first {
           work.removeFirst()
           try executeStep(next, &context, on: &node)
-          if work.isEmpty && wait == nil { endStep(&context, on: node) }
+          if work.isEmpty && wait == nil { endStep(&context, on: &node) }
         } else if startedStepCount < plan.steps.count {
           let step = plan.steps[startedStepCount]
           if let name = step.stage, stages.contains(where: { $0.name == name }) {
@@ -148,7 +152,11 @@ struct ClassicBuildOperation: PendingAPIOperation {
     }
   }
 
-  private mutating func endStep(_ context: inout APIResponseWriter, on node: SwarmNode) {
+  private mutating func endStep(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
+    if let id = superseded.take() {
+      let isCached = startedStepCount - stageStart <= Self.cachedStepsPerStage + 1
+      node.mutateEngine(at: context.now) { engine, _ in engine.releaseBuildStep(id, keepingImage: isCached) }
+    }
     // An `ARG` before the first stage produces no image.
     if stages.isEmpty { return }
     if startedStepCount == plan.steps.count, let image {
@@ -232,6 +240,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
     }
     arguments.resetForNewStage()
     missesCache = false
+    stageStart = startedStepCount
     architecture = requested ?? base?.architecture ?? node.engine.architecture.rawValue
     stages.append((stage, base))
     change = ImageConfigEditor(base?.config ?? ImageConfig())
@@ -357,6 +366,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
       at: now)
     made.architecture = architecture
     let sealed = made.withComputedID()
+    superseded = image?.id
     node.mutateEngine(at: now) { engine, out in
       engine.storeImage(sealed)
       engine.emitEvent("create", ofImage: sealed.id, at: now, into: &out)
@@ -444,7 +454,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
     }
     commitIntermediateImage(adding: layer, command: commandLine, at: now, on: &node)
     if request.removes { removeStepContainer(container, &context, on: &node) }
-    if work.isEmpty { endStep(&context, on: node) }
+    if work.isEmpty { endStep(&context, on: &node) }
   }
 
   // MARK: Files
@@ -551,6 +561,9 @@ struct ClassicBuildOperation: PendingAPIOperation {
   /// What follows a command that has failed in an image whose files the lab has made up.
   static let unknownBaseNotice: String =
     "swarmlab does not know the base image's files, so this step may work on a real engine. To go on in a lab, end it with `|| true`.\n"
+
+  /// Each step's image repeats the layers and history of all before it, so keeping every one takes quadratic memory.
+  private static let cachedStepsPerStage: Int = 128
 
   static let defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 }
