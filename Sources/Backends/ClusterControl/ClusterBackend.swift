@@ -79,7 +79,7 @@ package struct ClusterNode: Equatable {
   package let isUp: Bool
   /// Whether its machine is on, even if the engine does not run.
   package let isPoweredOn: Bool
-  /// Its host name and the names that Compose gives it, where they differ from `name`.
+  /// Its host name, the names that Compose gives it, and its own loopback address.
   private let otherNames: [String]
 
   package init(name: String, address: String, isUp: Bool = true, isPoweredOn: Bool = true, otherNames: [String] = []) {
@@ -92,9 +92,12 @@ package struct ClusterNode: Equatable {
 
   /// Reads a node of a running lab's `/status`.
   package init(status node: JSON) {
+    let loopback: String? = node["tcp"].string.map { String($0.prefix { $0 != ":" }) }
+    let ownAddresses: [String] = [loopback].compactMap(\.self).filter { !$0.isEmpty && $0 != "127.0.0.1" }
     self.init(
       name: node["name"].string ?? "", address: node["address"].string ?? "", isUp: node["up"].bool ?? true,
-      isPoweredOn: node["up"] != false || node["engineStopped"] == true, otherNames: node["otherNames"].strings)
+      isPoweredOn: node["up"] != false || node["engineStopped"] == true,
+      otherNames: node["otherNames"].strings + ownAddresses)
   }
 
   /// Returns what a user is told who runs a command on a machine that is off.
@@ -104,6 +107,7 @@ package struct ClusterNode: Equatable {
 
   /// Returns the node that a name or an address means. A node's own name comes before another node's second one.
   package static func find(_ host: String, among nodes: [ClusterNode]) -> ClusterNode? {
+    if let node = nodes.first(where: { $0.name == host }) { return node }
     let host = host.lowercased()
     return nodes.first { $0.name.lowercased() == host || $0.address == host }
       ?? nodes.first { $0.otherNames.contains { $0.lowercased() == host } }

@@ -27,13 +27,15 @@ extension SwarmNode {
 
   /// A manager's foreign address counts as translated by a router, as in `listenAddresses`. After a change of the machine's
   /// address, traffic goes to the new one.
-  public var addressProblem: AddressProblem {
+  public func addressProblem(as host: HostID) -> AddressProblem {
     guard let role = swarm?.identity?.certificate.role, hosted == nil, !engine.config.behavesAsInFormat1,
       disk.recordCount(inFileNamed: Self.addressFile) == 0
     else { return .noProblem }
     let isTranslated = role == .manager && !advertisedIP.hasPrefix("127.")
-    if advertisedIP != ip, !isTranslated { return .advertised }
-    return swarm?.dataPathIP.flatMap { $0 == advertisedIP ? nil : .dataPath($0) } ?? .noProblem
+    if advertisedIP != ip, !isTranslated, HostID(loopbackAddress: advertisedIP) != host { return .advertised }
+    guard let dataPathIP = swarm?.dataPathIP, dataPathIP != advertisedIP, HostID(loopbackAddress: dataPathIP) != host
+    else { return .noProblem }
+    return .dataPath(dataPathIP)
   }
 
   mutating func saveDataPathAddress(_ address: String?) {
@@ -60,6 +62,7 @@ extension SwarmNode {
     guard let identity = swarm?.identity, let first = NetAddress(identity.listenAddr, defaultPort: Self.managerPort)
     else { return [] }
     let own = disk.recordCount(inFileNamed: Self.addressFile) > 0 ? NetAddress(ip: ip, port: first.port) : first
+    if hosted == nil, HostID(loopbackAddress: own.ip) != nil { return [own, NetAddress(ip: ip, port: own.port)] }
     // An advertised address that was never the machine's own is assumed to be translated by a router (NAT).
     guard hosted == nil, let advertised = NetAddress(identity.advertiseAddr, defaultPort: Self.managerPort),
       advertised.ip != ip, advertised.ip != first.ip

@@ -43,7 +43,8 @@ extension World {
     }
     let owner = IPv4Address(name) ?? resolveHostName(name, on: host)
     let isSelf = name == "localhost" || name.hasPrefix("127.") || owner?.isLoopback == true
-    guard let address = isSelf ? .loopback : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
+    let local: IPv4Address = owner.flatMap(machineAddress(listedAs:)) ?? .loopback
+    guard let address = isSelf ? local : owner, let number = parts.count > 1 ? UInt16(parts[1]) : 80 else {
       // A name without a dot cannot be an internet host.
       return name.contains(".") ? callExternalRegistry(call, from: host) : .unknownHost
     }

@@ -134,9 +134,14 @@ public struct SimNetwork<Message: Sendable>: Sendable {
     return id
   }
 
-  /// Returns the listening address that receives connections to `address`, when all hosts share one machine. Falls back
-  /// to the wildcard address if no host listens on `address` itself.
+  /// Returns the listening address that receives connections to `address`. If no host listens there, a machine's loopback
+  /// address leads to its own address, and an address that all hosts share leads to the wildcard address.
   private func listenAddress(for address: NetAddress) -> NetAddress {
+    if sharedAddresses == nil, let host = HostID(loopbackAddress: address.ip), !listeners.contains(address),
+      let own = connectivity.addresses[host]
+    {
+      return NetAddress(ip: own.description, port: address.port)
+    }
     guard let sharedAddresses, address.isLocal || sharedAddresses.contains(address.ip) else { return address }
     let meant = address.ip == NetAddress.anyIP ? NetAddress(ip: NetAddress.loopbackIP, port: address.port) : address
     return listeners.contains(meant) ? meant : NetAddress(ip: NetAddress.anyIP, port: address.port)

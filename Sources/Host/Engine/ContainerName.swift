@@ -7,6 +7,12 @@ enum ContainerName {
   /// Source: moby/moby `daemon/names/names.go`.
   static func isValid(_ name: String) -> Bool {
     guard let first = name.utf8.first, isAlphanumeric(first), name.utf8.count >= 2 else { return false }
+    return isValidForNode(name)
+  }
+
+  /// A node's container has the node's name, which can also be a single character, or begin with `_`.
+  static func isValidForNode(_ name: String) -> Bool {
+    guard let first = name.utf8.first, isAlphanumeric(first) || first == UInt8(ascii: "_") else { return false }
     return name.utf8.allSatisfy { isAlphanumeric($0) || [45, 46, 95].contains($0) }
   }
 

@@ -64,7 +64,7 @@ extension Engine {
     try checkNodeCountLimit(for: spec)
     let id: ContainerID = randomID()
     try checkDiskSpace(forSystemCall: "mkdir /var/lib/docker/overlay2/\(id)-init")
-    let name = try reserveName(spec.name, for: id)
+    let name = try reserveName(spec.name, for: id, mayBeNode: config.hostsMachines && spec.host.value.isPrivileged)
     let endpoints = try requestedEndpoints(in: spec)
     var mounts = try resolveMounts(config: filled.value, hostConfig: spec.host.value)
     if !skipsImageDefaults && !image.isReal {
@@ -185,10 +185,13 @@ extension Engine {
     return host
   }
 
-  private mutating func reserveName(_ requestedName: String?, for id: ContainerID) throws(EngineError) -> String {
+  private mutating func reserveName(_ requestedName: String?, for id: ContainerID, mayBeNode: Bool = false)
+    throws(EngineError) -> String
+  {
     if let requestedName, !requestedName.isEmpty {
       let bare = requestedName.hasPrefix("/") ? String(requestedName.dropFirst()) : requestedName
-      if !ContainerName.isValid(bare) { throw .invalidContainerName(requestedName) }
+      let isValid = mayBeNode ? ContainerName.isValidForNode(bare) : ContainerName.isValid(bare)
+      if !isValid { throw .invalidContainerName(requestedName) }
       if let holder = disk.names[bare] {
         throw .containerNameInUse(name: bare, by: disk.containers[existing: holder].id)
       }

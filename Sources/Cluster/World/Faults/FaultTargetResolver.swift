@@ -84,6 +84,7 @@ struct FaultTargetResolver {
     if found.isEmpty && selector.contains("*") {
       throw FaultParser.ParseError(reason: "no node's name matches \(selector)")
     }
+    if found.isEmpty, let namesake = cluster.host(named: selector) { return [namesake] }
     if found.isEmpty { throw FaultParser.ParseError(reason: "no node is \(selector) now") }
     return found
   }

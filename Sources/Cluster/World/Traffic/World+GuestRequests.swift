@@ -69,7 +69,7 @@ extension World {
     -> EngineRequest?
   {
     guard hasLaptop, case .node(let caller) = originTreatingNodeContainerAsNode(origin),
-      let ip = resolveAddress(of: name, from: origin),
+      let ip = resolveAddress(of: name, from: origin).map({ machineAddress(listedAs: $0) ?? $0 }),
       let container = (ip.isLoopback ? caller : host(at: ip)).flatMap(fleet.container)
     else { return nil }
     // No server listens there, so a refusal shows that packets pass in both directions.

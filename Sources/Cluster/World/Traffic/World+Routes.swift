@@ -71,6 +71,7 @@ extension World {
     var target = target
     // Linux connects 0.0.0.0 to the machine itself.
     if target.ip == IPv4Address(0, 0, 0, 0) { target.ip = IPv4Address(127, 0, 0, 1) }
+    target.ip = machineAddress(listedAs: target.ip) ?? target.ip
     switch originTreatingNodeContainerAsNode(origin) {
     case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
     case .node(let host): return routeFromNode(host, to: target, over: transport)

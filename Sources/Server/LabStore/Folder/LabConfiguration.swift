@@ -4,6 +4,7 @@ import HTTP
 import OSSupport
 import Personas
 import SimBase
+import SimKernel
 import SimServers
 import Workloads
 
@@ -107,7 +108,7 @@ public struct LabConfiguration: Sendable, Equatable {
 
   /// Returns the loopback address on the user's machine at which the node with this index can be reached.
   public func loopbackAddress(of node: Int) -> String {
-    LoopbackAddresses.isSingleAddress ? LoopbackAddresses.localhost : "127.\(block).\(node / 250).\(1 + node % 250)"
+    LoopbackAddresses.isSingleAddress ? LoopbackAddresses.localhost : HostID(node).loopbackAddress(inBlock: block)
   }
 }
 

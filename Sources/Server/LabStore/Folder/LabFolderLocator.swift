@@ -2,6 +2,7 @@ import EngineTypes
 import HTTP
 import OSSupport
 import SimBase
+import SimKernel
 
 #if canImport(Darwin)
   import Darwin
@@ -115,7 +116,8 @@ public struct LabFolderLocator: Sendable {
   /// to it and no socket listens in it. Blocks in `tried` are skipped.
   public func findFreeLoopbackAddressBlock(excluding tried: Set<Int> = []) throws(LabError) -> Int {
     let taken = tried.union(labs.compactMap { try? $0.readConfiguration().block })
-    for block in 99..<255 where !taken.contains(block) && LoopbackAddresses.isAddressBlockFree(secondOctet: block) {
+    for block in HostID.loopbackBlocks
+    where !taken.contains(block) && LoopbackAddresses.isAddressBlockFree(secondOctet: block) {
       return block
     }
     throw .refused("no block of loopback addresses from 127.99.0.0/16 to 127.254.0.0/16 is free.")
