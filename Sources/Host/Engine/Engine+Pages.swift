@@ -9,7 +9,7 @@ import Workloads
 extension Engine {
   /// Returns the servers of the user's own program, if the container starts one that can be read.
   mutating func servicesOfOwnProgram(in containerNumber: ContainerNumber, persona: Persona)
-    -> [ContainerServiceDefinition]?
+    -> (services: [ContainerServiceDefinition], mayOpenOtherPorts: Bool)?
   {
     let container = disk.containers[existing: containerNumber]
     let mayHaveSource =
@@ -36,6 +36,18 @@ extension Engine {
     let image = disk.images[disk.containers[existing: containerNumber].image]
     if image?.isLocallyCreated == true { _ = initialFileSystem(of: containerNumber) }
     return persona.servicesOfFirstPage(tag: image?.personaTag ?? "latest", in: programEnvironment(of: containerNumber))
+    {
+      mayResolveOutsideLab($0, in: containerNumber)
+    }
+  }
+
+  /// Returns whether the container's settings or the lab's can make a short name that of a server outside the lab.
+  private func mayResolveOutsideLab(_ name: String, in containerNumber: ContainerNumber) -> Bool {
+    let host: HostConfig = disk.containers[existing: containerNumber].host.value
+    if host.dns?.isEmpty == false || host.dnsSearch?.isEmpty == false { return true }
+    if host.effectiveNetworkMode == "host", name != "localhost" { return true }
+    let entries: [String] = (host.extraHosts ?? []) + config.outsideServers
+    return entries.contains { $0.lowercased().split(whereSeparator: ":= ".contains).contains(name.lowercased()[...]) }
   }
 
   func runsOwnProgram(_ containerNumber: ContainerNumber) -> Bool {

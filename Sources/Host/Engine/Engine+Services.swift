@@ -42,10 +42,12 @@ extension Engine {
       _ = initialFileSystem(of: containerNumber)
     }
     var services = persona.services(in: programEnvironment(of: containerNumber))
+    var ownServices: [ContainerServiceDefinition] = []
     // An experiment's stand-ins follow the description of the application instead.
     if usesGenericServer, standInBehavior(of: containerNumber) == nil {
       if let own = servicesOfOwnProgram(in: containerNumber, persona: persona) {
-        return memory.running[existing: containerNumber].services = own
+        if !own.mayOpenOtherPorts { return memory.running[existing: containerNumber].services = own.services }
+        ownServices = own.services
       }
       let page = servicesOfFirstPage(in: containerNumber, persona: persona)
       if let port = page.first?.port {
@@ -63,7 +65,8 @@ extension Engine {
         services.addFallbackHTTPServers(on: [Self.anyPort])
       }
     }
-    memory.running[existing: containerNumber].services = services
+    services.removeAll { service in ownServices.contains { $0.port == service.port } }
+    memory.running[existing: containerNumber].services = ownServices + services
   }
 
   /// Parses a container's reverse proxy configuration. Returns nil if it is not a proxy or is an unmodified nginx.

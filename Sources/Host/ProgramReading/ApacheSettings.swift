@@ -4,6 +4,7 @@ import SimBase
 struct ApacheSettings {
   let documentRoot: String
   let port: UInt16
+  let mayHaveOtherPorts: Bool
   /// Whether a rule may lead a path that names no file to a page.
   let rewritesPaths: Bool
 
@@ -32,6 +33,9 @@ struct ApacheSettings {
     else { return nil }
     documentRoot = roots.first ?? "/var/www/html"
     self.port = port
+    let otherFiles = ["apache2.conf"] + siteFiles(in: "conf-available") + siteFiles(in: "conf-enabled")
+    let listensElsewhere = otherFiles.contains { surroundings.read("\(Self.folder)/\($0)")?.includes("Listen") == true }
+    mayHaveOtherPorts = listensElsewhere || values(of: "listen").count > 1
     let hasOwnRules = surroundings.read(documentRoot + "/.htaccess") != nil
     rewritesPaths = hasOwnRules || !(values(of: "rewriterule") + values(of: "fallbackresource")).isEmpty
   }

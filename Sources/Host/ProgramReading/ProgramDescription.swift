@@ -23,6 +23,8 @@ public struct ProgramDescription: Sendable, Hashable {
   public var startingCounters: [ProgramRoute.Counter] = []
   /// Whether Flask's own development server runs it, which logs each request and has no handler for SIGTERM.
   public var runsOnFlaskServer: Bool = false
+  /// Why it may listen on other ports too; nil if everything that could open one was read.
+  public var portDoubt: String?
 
   /// A clause for each route that could not be read, with the reason.
   public var unreadRoutes: [String] {

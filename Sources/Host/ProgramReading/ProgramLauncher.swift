@@ -3,7 +3,11 @@ import SimBase
 
 /// Finds the program that a container's command starts, and has it read.
 public struct ProgramLauncher {
-  private let surroundings: ProgramSurroundings
+  private var surroundings: ProgramSurroundings
+  /// What may give the program more variables before it starts; nil if nothing does.
+  private var unreadVariables: String?
+
+  private init(surroundings: ProgramSurroundings) { self.surroundings = surroundings }
 
   /// Begins the file that stands for a compiled Go program. The program's source follows.
   public static let compiledGoMarker: [UInt8] = Array("\u{7F}ELF\0Go source\n".utf8)
@@ -18,7 +22,9 @@ public struct ProgramLauncher {
     let program = fileName(words.first ?? "")
     switch program {
     case "uv", "poetry", "pipenv":
-      return arguments.first == "run" ? describe(Array(arguments.dropFirst()), scriptDepth: scriptDepth) : nil
+      guard arguments.first == "run" else { return nil }
+      return doubtingVariables(if: hasFile(".env"), by: ".env").describe(
+        Array(arguments.dropFirst()), scriptDepth: scriptDepth)
     case _ where program.hasPrefix("python"):
       if let module = arguments.firstIndex(of: "-m") {
         return describe(Array(arguments[(module + 1)...]), scriptDepth: scriptDepth)
@@ -26,7 +32,11 @@ public struct ProgramLauncher {
       return runScript(arguments.first { !$0.hasPrefix("-") }, in: .python)
     case "flask", "gunicorn", "uvicorn", "fastapi": return servePython(with: program, CommandOptions(arguments))
     case "npm", "yarn", "pnpm": return scriptDepth < 3 ? runPackageScript(arguments, scriptDepth: scriptDepth + 1) : nil
-    case "node", "nodejs", "nodemon": return runNode(arguments.first { !$0.hasPrefix("-") } ?? ".")
+    case "node", "nodejs", "nodemon":
+      let hasOptions = arguments.first?.hasPrefix("-") == true || surroundings.variable("NODE_OPTIONS") != nil
+      let hasSettings = program == "nodemon" && (hasFile("nodemon.json") || package["nodemonConfig"] != .null)
+      return doubtingVariables(if: hasOptions || hasSettings, by: "the configuration of \(program)")
+        .runNode(arguments.first { !$0.hasPrefix("-") } ?? ".")
     case "pm2", "pm2-runtime", "pm2-docker", "forever":
       return arguments.first { $0.hasSuffix(".js") }.flatMap(runNode)
     // Some images have `node` as their entrypoint.
@@ -38,7 +48,9 @@ public struct ProgramLauncher {
       let scripts = surroundings.startCommands.map {
         ShellCommandLine(script: $0, arguments: [], variable: surroundings.variable)
       }
-      return scripts.lazy.compactMap { describe(endOf: $0, scriptDepth: scriptDepth) }.first
+      var described = scripts.lazy.compactMap { describe(endOf: $0, scriptDepth: scriptDepth) }.first
+      described?.portDoubt = "its image's start script is not read"
+      return described
     default:
       guard let script = shellScript(of: words) else { return runGo(words) }
       return scriptDepth < 3 ? describe(endOf: script, scriptDepth: scriptDepth + 1) : nil
@@ -47,10 +59,24 @@ public struct ProgramLauncher {
 
   private func describe(endOf script: ShellCommandLine, scriptDepth: Int) -> ProgramDescription? {
     guard let command = script.finalCommand(startingIn: surroundings.directory) else { return nil }
-    var changed = surroundings
-    changed.directory = command.folder
-    changed.variable = { [inherited = surroundings.variable] in command.exportedVariables[$0] ?? inherited($0) }
-    return ProgramLauncher(surroundings: changed).describe(command.words, scriptDepth: scriptDepth)
+    var changed = self
+    changed.surroundings.directory = command.folder
+    changed.surroundings.variable = { [inherited = surroundings.variable] in
+      command.exportedVariables[$0] ?? inherited($0)
+    }
+    var program = changed.describe(command.words, scriptDepth: scriptDepth)
+    if let earlier = script.earlierProgram { program?.portDoubt = "its script runs `\(earlier)` first" }
+    return program
+  }
+
+  private func hasFile(_ name: String) -> Bool {
+    surroundings.read(cleanPath(surroundings.directory + "/" + name)) != nil
+  }
+
+  private func doubtingVariables(if isInDoubt: Bool, by source: String) -> ProgramLauncher {
+    var launcher = self
+    if isInDoubt { launcher.unreadVariables = "\(source) may set variables" }
+    return launcher
   }
 
   /// Returns the script of `sh -c TEXT`, of `sh FILE`, or of a file that names a shell in its first line.
@@ -81,10 +107,16 @@ public struct ProgramLauncher {
   private func description(by reader: ProgramReader, file: String, listener: Listener?) -> ProgramDescription? {
     guard let listener, reader.startFailure == nil else { return nil }
     let framework = reader.applications[listener.application].framework
+    // Many libraries load this file as they are imported.
+    let hasUnloadedFile = hasFile(".env") && reader.loadedVariables.isEmpty
+    let variableDoubt = reader.unreadVariables ?? doubtingVariables(if: hasUnloadedFile, by: ".env").unreadVariables
+    let isHostCertain = variableDoubt == nil || !listener.isHostFromProgram
     return ProgramDescription(
-      file: fileName(file), framework: framework, port: listener.port, isLoopbackOnly: listener.isLoopbackOnly,
+      file: fileName(file), framework: framework, port: listener.port,
+      isLoopbackOnly: listener.isLoopbackOnly && isHostCertain,
       routes: reader.routes(of: listener.application), startupLines: reader.startupLines,
-      startingCounters: reader.startingCounters, runsOnFlaskServer: framework == .flask)
+      startingCounters: reader.startingCounters, runsOnFlaskServer: framework == .flask,
+      portDoubt: reader.portDoubt ?? variableDoubt)
   }
 
   private func runScript(_ name: String?, in language: SourceLanguage) -> ProgramDescription? {
@@ -99,29 +131,20 @@ public struct ProgramLauncher {
   /// Reads an application that a server imports.
   private func servePython(with server: String, _ options: CommandOptions) -> ProgramDescription? {
     var target = options.operands.first { $0.contains(":") }
-    var host = options["--host", "-h"] ?? "127.0.0.1"
-    var port = options["--port", "-p"] ?? "8000"
     switch server {
     case "flask":
       guard options.operands.contains("run") else { return nil }
       target = options["--app", "-A"] ?? surroundings.variable("FLASK_APP") ?? "app"
-      host = options["--host", "-h"] ?? surroundings.variable("FLASK_RUN_HOST") ?? host
-      port = options["--port", "-p"] ?? surroundings.variable("FLASK_RUN_PORT") ?? "5000"
-    case "gunicorn":
-      // A configuration file may name any address.
-      if options["--config", "-c"] != nil, options["--bind", "-b"] == nil { return nil }
-      let address = options["--bind", "-b"] ?? surroundings.variable("PORT").map { ":" + $0 } ?? "127.0.0.1:8000"
-      host = String(address.prefix { $0 != ":" })
-      if address.contains(":") { port = String(address.split(separator: ":").last ?? "") }
-    case "fastapi":
-      target = options.operands.dropFirst().first ?? "main"
-      if options.operands.first == "run" { host = options["--host"] ?? "0.0.0.0" }
+    case "fastapi": target = options.operands.dropFirst().first ?? "main"
     default: break
     }
-    guard let target, let number = UInt16(port) else { return nil }
+    guard let target, let address = PythonServerAddress(of: server, options, in: surroundings),
+      let number = UInt16(address.port)
+    else { return nil }
     let module = target.replacing(".py", with: "").trimmingPrefix(surroundings.directory + "/").replacing(
       "/", with: ".")
     var reader = ProgramReader(.python, in: surroundings)
+    reader.portDoubt = address.doubt
     var listener: Listener?
     reader.scopes = [
       .init(file: reader.absolutePath(server, from: options["--chdir", "--app-dir"].map { reader.absolutePath($0) }))
@@ -131,8 +154,9 @@ public struct ProgramLauncher {
       if options.has("--debug") || surroundings.variable("FLASK_DEBUG") == "1" {
         reader.applications[index].isDebugging = true
       }
-      // A server that the module starts as it is imported comes first.
-      listener = reader.listener ?? Listener(application: index, host: host, port: number)
+      // A server that the module starts as it is imported comes first, but `flask run` ignores `app.run()`.
+      let earlier = server == "flask" ? nil : reader.listener
+      listener = earlier ?? Listener(application: index, host: address.host, port: number)
     }
     var program = description(by: reader, file: reader.scopes.dropFirst().first?.file ?? target, listener: listener)
     if server != "flask" { program?.runsOnFlaskServer = false }
@@ -151,10 +175,10 @@ public struct ProgramLauncher {
     else { return nil }
     // Source: npm's manual, "scripts", section "package.json vars".
     let own = ["npm_package_name": package["name"].string, "npm_package_version": package["version"].string]
-    var changed = surroundings
-    changed.variable = { [inherited = surroundings.variable] in own[$0].flatMap(\.self) ?? inherited($0) }
-    let commandLine = ShellCommandLine(script: script, arguments: [], variable: changed.variable)
-    return ProgramLauncher(surroundings: changed).describe(endOf: commandLine, scriptDepth: scriptDepth)
+    var changed = doubtingVariables(if: package["config"] != .null, by: "package.json")
+    changed.surroundings.variable = { [inherited = surroundings.variable] in own[$0].flatMap(\.self) ?? inherited($0) }
+    let commandLine = ShellCommandLine(script: script, arguments: [], variable: changed.surroundings.variable)
+    return changed.describe(endOf: commandLine, scriptDepth: scriptDepth)
   }
 
   private func runNode(_ name: String) -> ProgramDescription? {
@@ -216,37 +240,9 @@ public struct ProgramLauncher {
       routes.append(ProgramRoute(methods: [], path: [.rest], answer: .unread(reason: "Apache's rules are not read")))
     }
     return ProgramDescription(
-      file: site.documentRoot, framework: .php, port: site.port, isLoopbackOnly: false, routes: routes, startupLines: []
+      file: site.documentRoot, framework: .php, port: site.port, isLoopbackOnly: false, routes: routes,
+      startupLines: [],
+      portDoubt: site.mayHaveOtherPorts ? "not all of Apache's settings are read" : nil
     )
   }
-}
-
-/// The options and operands of a server's command line.
-private struct CommandOptions {
-  private var values: [(name: String, value: String)] = []
-  private(set) var operands: [String] = []
-
-  /// The options that take no value.
-  private static let switches: [String] = ["--reload", "--debug", "--no-reload", "--proxy-headers", "--preload"]
-
-  init(_ arguments: [String]) {
-    var rest = arguments[...]
-    while let word = rest.popFirst() {
-      let name = String(word.prefix { $0 != "=" })
-      if !word.hasPrefix("-") {
-        operands.append(word)
-      } else if name != word {
-        values.append((name, String(word.dropFirst(name.count + 1))))
-      } else if !word.hasPrefix("--"), word.count > 2 {
-        values.append((String(word.prefix(2)), String(word.dropFirst(2))))
-      } else {
-        let takesValue = !Self.switches.contains(word) && rest.first?.hasPrefix("--") == false
-        values.append((word, takesValue ? rest.removeFirst() : ""))
-      }
-    }
-  }
-
-  subscript(names: String...) -> String? { values.last { names.contains($0.name) }?.value }
-
-  func has(_ name: String) -> Bool { self[name] != nil }
 }

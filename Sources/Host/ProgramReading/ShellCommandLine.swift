@@ -23,6 +23,11 @@ struct ShellCommandLine {
       .map { $0.split(whereSeparator: \.isWhitespace) }.filter { !$0.isEmpty }
   }
 
+  /// A program that runs before the last command, and may start another server.
+  var earlierProgram: Substring? {
+    commands.dropLast().first { !Self.changesState($0) && !["set", "echo", "sleep"].contains($0[0]) }?.first
+  }
+
   /// Returns nil if the last command is not a simple one, or if a condition, another file or a command's output decides
   /// its folder or its variables.
   func finalCommand(startingIn folder: String) -> FinalCommand? {

@@ -4,8 +4,11 @@ import SimSockets
 
 /// Makes a site of an application's record in the catalogue.
 extension WebServerDefinition {
-  /// Returns nil if the container has files that replace the application's first page.
-  public init?(showing page: ImageFirstPage, in container: ProgramEnvironment) {
+  /// Returns nil if the container has files that replace the application's first page. A database is taken to answer
+  /// if its host name `mayBeOutside` the lab.
+  public init?(
+    showing page: ImageFirstPage, in container: ProgramEnvironment, mayBeOutside: (String) -> Bool = { _ in false }
+  ) {
     if let folder = page.replacingFolder, container.list(folder)?.isEmpty == false { return nil }
     var first = HTTPResponseTemplate(page.status, showing: ModelPage(heading: page.title, text: page.text))
     if let line = page.plainAnswer {
@@ -20,7 +23,9 @@ extension WebServerDefinition {
     routes.append(HTTPServerRoute(nil, "/*", page.plainAnswer == nil ? .standIn : first))
     self.init(.go, routes: routes)
     placeholderTitle = page.title
-    if let database = page.database, let address = database.address(in: container) { depend(on: database, at: address) }
+    if let database = page.database, let address = database.address(in: container, mayBeOutside: mayBeOutside) {
+      depend(on: database, at: address)
+    }
   }
 
   private mutating func depend(on database: ImageFirstPage.Database, at address: String) {
@@ -40,7 +45,7 @@ extension WebServerDefinition {
 
 extension ImageFirstPage.Database {
   /// Returns `HOST:PORT`; nil if the container needs no database, or if the lab cannot know whether it is reached.
-  fileprivate func address(in container: ProgramEnvironment) -> String? {
+  fileprivate func address(in container: ProgramEnvironment, mayBeOutside: (String) -> Bool) -> String? {
     guard container.environment.contains(where: { $0.hasPrefix(configuredBy) }),
       ownSettingsFile.flatMap(container.read) == nil
     else { return nil }
@@ -50,7 +55,9 @@ extension ImageFirstPage.Database {
     }
     let parts = (written ?? "").split(separator: ":")
     // A full name or an address may belong to a database outside the lab.
-    guard let host = parts.first, !host.trimmingPrefix("tasks.").contains(".") else { return nil }
+    guard let host = parts.first, !host.trimmingPrefix("tasks.").contains("."), !mayBeOutside(String(host)) else {
+      return nil
+    }
     let port = parts.dropFirst().first.map(String.init) ?? portVariable.flatMap(container.environmentVariable)
     return "\(host):\(port.flatMap { UInt16($0) } ?? defaultPort)"
   }

@@ -18,6 +18,7 @@ extension WebServerDefinition {
     readingNotes =
       ["its answers are read from \(program.file), which is not run"]
       + program.unreadRoutes.map { "a stand-in answers \($0)" }
+    if let doubt = program.portDoubt { readingNotes.append("a stand-in answers on other ports (\(doubt))") }
     let host = program.isLoopbackOnly ? "127.0.0.1" : "0.0.0.0"
     let banner = " * Running on http://\(host):\(program.port)/ (Press CTRL+C to quit)"
     start = StartSteps(

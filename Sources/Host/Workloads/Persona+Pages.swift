@@ -9,20 +9,24 @@ import SimSockets
 
 extension Persona {
   /// Returns the servers of the program that a container's command starts; nil if its source cannot be read.
-  public func servicesOfOwnProgram(in container: ProgramEnvironment, directory: String) -> [ContainerServiceDefinition]?
-  {
+  public func servicesOfOwnProgram(in container: ProgramEnvironment, directory: String) -> (
+    services: [ContainerServiceDefinition], mayOpenOtherPorts: Bool
+  )? {
     let surroundings = ProgramSurroundings(
       commandLine: container.arguments, directory: directory.isEmpty ? "/" : directory, hostname: container.hostname,
       variable: container.environmentVariable, read: container.read, list: container.list)
     return describeProgram(in: surroundings).map {
-      Self.services(of: WebServerDefinition(describedBy: $0), on: $0.port)
+      (Self.services(of: WebServerDefinition(describedBy: $0), on: $0.port), $0.portDoubt != nil)
     }
   }
 
   /// Returns the servers that show the first page of this image's application; none if the catalogue has no page.
-  public func servicesOfFirstPage(tag: String?, in container: ProgramEnvironment) -> [ContainerServiceDefinition] {
+  public func servicesOfFirstPage(tag: String?, in container: ProgramEnvironment, mayBeOutside: (String) -> Bool)
+    -> [ContainerServiceDefinition]
+  {
     guard let profile = ImageCatalog.profile(for: name, tag: tag), profile.match == .exact,
-      let page = profile.model.firstPage, let site = WebServerDefinition(showing: page, in: container)
+      let page = profile.model.firstPage,
+      let site = WebServerDefinition(showing: page, in: container, mayBeOutside: mayBeOutside)
     else { return [] }
     return Self.services(of: site, on: page.port)
   }
@@ -65,7 +69,8 @@ extension ProgramDescription {
     let read = readRoutes.isEmpty ? "" : " Read: \(readRoutes.joined(separator: ", "))."
     let unread =
       unreadRoutes.isEmpty ? "" : " Not read, so a stand-in answers: \(unreadRoutes.joined(separator: ", "))."
-    return "Behaves as read from \(file), which is not run: \(framework.rawValue) on \(place).\(read)\(unread)"
+    let others = portDoubt.map { " A stand-in answers on other ports (\($0))." } ?? ""
+    return "Behaves as read from \(file), which is not run: \(framework.rawValue) on \(place).\(read)\(unread)\(others)"
   }
 
   /// Whether it says more than the model of a tutorial's program that the image resembles.

@@ -49,7 +49,7 @@ extension ProgramReader {
       if name == "views" { applications[index].templateFolder = absolutePath(try constant(arguments[1])) }
     case "listen":
       let host = arguments[1].flatMap { $0.isFunction ? nil : $0 }
-      try listen(.application(index), host: host ?? .constant("0.0.0.0"), port: arguments[0])
+      try listen(.application(index), host: host, port: arguments[0])
       if let callback = arguments.positional.last, callback.isFunction { _ = try call(callback, CallArguments()) }
     case "on" where arguments[0]?.constant != "request", "enable", "disable": break
     default: return nil

@@ -13,9 +13,10 @@ extension ProgramReader {
       let application = try arguments[0, "app"]?.constant.map { target throws(ReadingError) in
         try self.application(named: target)
       }
+      if arguments["listen"] != nil { portDoubt = "\(fileName(file)):\(line): `listen` is not read" }
       let isUvicorn = name == "uvicorn.run"
       try listen(
-        application ?? arguments[0, "app"], host: arguments["host"] ?? .constant(isUvicorn ? "127.0.0.1" : "0.0.0.0"),
+        application ?? arguments[0, "app"], host: arguments["host"], defaultHost: isUvicorn ? "127.0.0.1" : "0.0.0.0",
         port: arguments["port"] ?? .number(isUvicorn ? "8000" : "8080"))
       return .null
     case "flask_cors.CORS", "time.sleep": return request == nil ? .null : nil
@@ -50,7 +51,10 @@ extension ProgramReader {
       if name == "Flask" {
         let files = arguments["static_folder"]?.constant ?? "static"
         let prefix = arguments["static_url_path"]?.constant ?? "/" + fileName(files)
-        application.entries = [.mounted(prefix: prefix, .folder(absolutePath(files, from: here)))]
+        let path = absolutePath(files, from: here)
+        if arguments["static_folder"]?.constant != nil || surroundings.list(path) != nil {
+          application.entries = [.mounted(prefix: prefix, .folder(path))]
+        }
       }
       return add(application)
     case "jsonify": return .reply(.reply(try flaskJSON(arguments[0] ?? .record(arguments.named))))
@@ -128,7 +132,9 @@ extension ProgramReader {
       application.prefix = arguments["prefix"]?.constant ?? ""
       if arguments["dependencies"] != nil { application.interference = "`\(name)` has dependencies" }
       return add(application)
-    case "StaticFiles": return .folder(absolutePath(try constant(arguments["directory"])))
+    case "StaticFiles":
+      if arguments["html"] != nil, !applications.isEmpty { applications[0].doubt = "`html` of StaticFiles is not read" }
+      return .folder(absolutePath(try constant(arguments["directory"])))
     case "FileResponse": return .reply(try answer(sending: absolutePath(try constant(arguments[0, "path"]))))
     case "RedirectResponse":
       return .reply(.reply(try redirect(to: arguments[0, "url"], status: arguments["status_code"]?.wholeNumber ?? 307)))
@@ -193,8 +199,12 @@ extension ProgramReader {
     case "run":
       if let debug = arguments[2, "debug"] { applications[index].isDebugging = try isTrue(debug) }
       let port = arguments[1, "port"].flatMap { $0.isNull ? nil : $0 }
+      // Source: pallets/flask `src/flask/app.py` (`run`), which takes its defaults from this setting.
+      let hasServerName = Set(scopes.map(\.file)).contains { readText($0)?.includes("SERVER_NAME") == true }
+      if hasServerName { portDoubt = "SERVER_NAME is not read" }
       try listen(
-        .application(index), host: arguments[0, "host"] ?? .constant("127.0.0.1"), port: port ?? .number("5000"))
+        .application(index), host: arguments[0, "host"], defaultHost: hasServerName ? "0.0.0.0" : "127.0.0.1",
+        port: port ?? .number("5000"))
     case "register_blueprint", "include_router":
       guard let router = arguments[0], case .application = router else { return nil }
       let prefix = (arguments["url_prefix"] ?? arguments["prefix"])?.constant ?? ""

@@ -14,7 +14,7 @@ extension ProgramReader {
     switch name {
     case "dotenv.config", "dotenv/config", "godotenv.Load": break
     // Python's searches from the folder of the calling file upwards.
-    case "dotenv.load_dotenv": folders = Array(sequence(first: folder(of: file)) { $0 == "/" ? nil : folder(of: $0) })
+    case "dotenv.load_dotenv": folders = foldersUpwards(from: folder(of: file))
     default: return nil
     }
     guard arguments.positional.allSatisfy({ $0.constant == ".env" }), arguments.named.isEmpty else {
@@ -24,11 +24,15 @@ extension ProgramReader {
     guard let text = folders.lazy.compactMap({ [self] in readText($0 + "/.env") }).first else {
       return language == .go ? .symbol("error") : .null
     }
+    loadVariables(from: text)
+    return .null
+  }
+
+  mutating func loadVariables(from text: String) {
     for line in text.trimmingPrefix("\u{FEFF}").split(whereSeparator: \.isNewline) {
       guard let match = line.wholeMatch(of: /\s*(?:export\s+)?(\w+)\s*=(.*)/) else { continue }
       loadedVariables[String(match.1)] = Self.value(inVariableFile: String(match.2).trimmed(), of: String(match.1))
     }
-    return .null
   }
 
   /// The libraries differ in escapes, comments and references to other variables, so a value with these is not read.

@@ -31,11 +31,16 @@ extension ProgramReader {
     return result
   }
 
-  mutating func listen(_ application: ProgramValue?, host: ProgramValue, port: ProgramValue?) throws(ReadingError) {
+  mutating func listen(
+    _ application: ProgramValue?, host: ProgramValue?, defaultHost: String = "0.0.0.0", port: ProgramValue?
+  ) throws(ReadingError) {
     guard case .application(let index)? = application, let number = UInt16(try constant(port)), number > 0 else {
       throw unread("its port or its application is not known")
     }
-    if listener == nil { listener = Listener(application: index, host: try constant(host), port: number) }
+    if listener != nil { return portDoubt = "\(fileName(file)):\(line): it starts a second server" }
+    listener = Listener(
+      application: index, host: try constant(host ?? .constant(defaultHost)), port: number,
+      isHostFromProgram: host != nil)
   }
 
   // MARK: Routes
@@ -61,6 +66,7 @@ extension ProgramReader {
     if let doubt = applications.lazy.compactMap(\.doubt).first {
       return routes + [ProgramRoute(methods: [], path: [.rest], answer: .unread(reason: doubt))]
     }
+    routes += routesOfEmptyFolders(of: application)
     guard language == .javaScript else { return routes }
     // What no route takes goes through the middleware, which is all that a server of Node's http has.
     let others = ProgramRoute(
@@ -255,6 +261,18 @@ extension ProgramReader {
       open += names.filter { !$0.hasPrefix(".") && $0 != "node_modules" }.reversed().map { below + "/" + $0 }
     }
     return files
+  }
+
+  /// A lab runs no bundler, so a folder of static files that is empty or missing here may be full in the real image.
+  private func routesOfEmptyFolders(of application: WebApplication) -> [ProgramRoute] {
+    application.entries.compactMap { entry in
+      guard case .mounted(let prefix, .folder(let path, _)) = entry, files(below: cleanPath(path)).isEmpty else {
+        return nil
+      }
+      return ProgramRoute(
+        methods: ["GET"], path: Self.segments(ofLiteral: prefix).filter { $0 != .literal("") } + [.rest],
+        answer: .unread(reason: "\(cleanPath(path)) has no files, which a real build may make"))
+    }
   }
 
   private func routes(ofFolder root: String, below prefix: String) -> [ProgramRoute] {

@@ -26,6 +26,10 @@ struct ProgramReader {
   var loadedVariables: SortedMap<String, ProgramValue> = [:]
   /// Why no variable's value is known; nil if all are.
   var environmentDoubt: String?
+  /// Why the program may have variables that the reader does not know; nil if nothing suggests that.
+  var unreadVariables: String?
+  /// Why the program may open other ports than the listener's; nil if its whole start was read.
+  var portDoubt: String?
   /// Nil while the program starts.
   var request: RequestReading?
   /// Why the real program would end before it serves.
@@ -142,6 +146,11 @@ struct ProgramReader {
 
   /// Forgets what a statement of the start may have changed, since it could not be read.
   mutating func doubt(_ statement: SourceStatement, reason: String) {
+    portDoubt = portDoubt ?? reason
+    // Such as `os.environ`, `process.env`, `Setenv` and `load_dotenv`.
+    if listener == nil, statement.usedNames.contains(where: { $0.lowercased().includes("env") }) {
+      unreadVariables = reason
+    }
     for name in statement.changedNames where variable(name)?.isData != false {
       setVariable(name, to: .unknown(reason: reason), declares: false)
     }
@@ -161,3 +170,6 @@ struct ProgramReader {
 func fileName(_ path: String) -> String { String(path.split(separator: "/").last ?? "") }
 
 func folder(of path: String) -> String { cleanPath(path + "/..") }
+
+/// Returns a folder and all that lie above it.
+func foldersUpwards(from path: String) -> [String] { Array(sequence(first: path) { $0 == "/" ? nil : folder(of: $0) }) }

@@ -43,6 +43,8 @@ struct Listener {
   var application: Int
   var host: String
   var port: UInt16
+  /// Whether the program's own code has given the host, which may then depend on variables.
+  var isHostFromProgram: Bool = false
 
   var isLoopbackOnly: Bool { host == "localhost" || host.hasPrefix("127.") }
 }
