@@ -9,8 +9,8 @@ Facts = dict[str, str]
 IDENTIFYING_KEYS = ("kind", "name", "service", "image", "key", "field")
 # Chance, the machine or the build decides these.
 UNSTABLE_KEYS = {
-    "build", "dashboard", "date", "hash", "heldUp", "nextEvent", "nodes", "now", "pid", "proxy", "quotes", "seed",
-    "slipped", "tcp", "trace", "upFor", "worstSeed",
+    "build", "dashboard", "date", "events", "hash", "heldUp", "nextEvent", "nodes", "now", "pid", "proxy", "quotes",
+    "seed", "slipped", "tcp", "trace", "upFor", "worstSeed",
 }
 STABLE_PATHS = {".nodes"}
 # Chance decides the size of these measurements. Only whether they are zero counts.
@@ -40,6 +40,8 @@ def flatten(value: object, path: str) -> Iterator[tuple[str, str]]:
             if key not in UNSTABLE_KEYS or f"{path}.{key}" in STABLE_PATHS:
                 yield from flatten(item, f"{path}.{key}")
     elif isinstance(value, list):
+        # Whether a task has stopped yet depends on the machine's speed.
+        value = [item for item in value if not isinstance(item, dict) or item.get("kind") != "task"]
         yield path, "[" + ", ".join(sorted({identity(item) for item in value})) + "]"
         for item in value:
             if isinstance(item, dict):
