@@ -54,7 +54,8 @@ uninstall:  ## remove what `install` wrote; labs stay
 test-slow:  ## labs, lessons in a running lab, incidents, released folders and a short fuzz, on the quick build
 	@sh scripts/test-slow
 
-compatibility: quick  ## compare results with those of the releases; ARGS=NAME for one file of the corpus
+compatibility: quick  ## compare results with those of the releases; ARGS=NAME for one file of the corpus, or one family
+	@python3 -B scripts/compatibility/self_test.py
 	@python3 -B scripts/compatibility check $(SWARMLAB) $(ARGS)
 
 test-integration: quick  ## test the quick build with a browser, real engines, other people's clients, and kills
@@ -74,7 +75,7 @@ test-all: check lint-scripts test test-slow compatibility macos test-integration
 dist: build  ## write an archive, a .deb and checksums into dist/
 	@sh scripts/dist
 
-record-release:  ## build the releases, and record their results; ARGS=NAME for one file of the corpus
+record-release:  ## build the releases, and record their results; ARGS=NAME for one file of the corpus, or one family
 	@sh scripts/record-release $(ARGS)
 
 ## Parts of those suites

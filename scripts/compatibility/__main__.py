@@ -1,105 +1,153 @@
-"""Records what a release does with a corpus of ordinary use, or checks a build against the recordings of all releases.
+"""Compares a build with the releases, on a corpus of ordinary use and on generated uses.
 
-Tests/Compatibility/README.md describes the corpus.
+Tests/Compatibility/README.md describes both.
 """
 import argparse
-import json
 import os
 import re
 import subprocess
 import sys
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import corpus
 import differences
-import facts
+import generated
+import neighbours
+import recordings
 import session
 from corpus import FOLDER, RELEASES
-from session import Results
+from families import FAMILIES
 
 ROOT = FOLDER.parents[1]
-# A fact is recorded only if all these seeds agree on it. A check uses the first.
-SEEDS = (1, 12, 23, 34)
-
-
-def recording_path(file: Path, release: str) -> Path:
-    return FOLDER / f"recorded/{release}/{file.stem}.json"
-
-
-def record(file: Path, binary: Path, release: str) -> None:
-    lines = corpus.read_lines(file, release)
-    first, *others = [session.run(lines, binary, seed) for seed in SEEDS]
-    agreed: Results = {
-        command: {key: value for key, value in found.items() if all(run[command].get(key) == value for run in others)}
-        for command, found in first.items()
-    }
-    version = subprocess.check_output([binary, "--version"], text=True).splitlines()[:2]
-    path = recording_path(file, release)
-    path.parent.mkdir(exist_ok=True)
-    path.write_text(json.dumps({"build": ", ".join(version), "commands": agreed}, indent=1, ensure_ascii=False) + "\n")
-    kept = sum(map(len, agreed.values()))
-    print(f"{file.stem}: {kept} facts of {len(agreed)} commands; chance decides {sum(map(len, first.values())) - kept}")
-
-
-def read_recording(file: Path, release: str) -> Results:
-    path = recording_path(file, release)
-    recorded: Results = json.loads(path.read_text())["commands"] if path.exists() else {}
-    commands: list[str] = []
-    for line in corpus.read_lines(file, release):
-        commands.append(facts.numbered(line.command, commands))
-    if commands != list(recorded):
-        sys.exit(f"{file.name} has changed since {release} was recorded. Run `make record-release ARGS={file.stem}`.")
-    return recorded
-
-
-def check(file: Path, binary: Path, releases: list[str]) -> list[str]:
-    recordings = {release: read_recording(file, release) for release in releases}
-    found = session.run(corpus.read_lines(file), binary, SEEDS[0])
-    return [
-        difference
-        for release, recorded in recordings.items()
-        for difference in differences.compare(f"{release} {file.stem}", recorded, found)
-    ]
-
-
-def find_unused_verbs() -> list[str]:
-    text = "".join(file.read_text() for file in FOLDER.glob("corpus/*.txt"))
-    verbs = re.findall(r"^#+ (swarmlab .+)$", (ROOT / "docs/reference/commands.md").read_text(), re.MULTILINE)
-    return [f"The corpus never runs `{verb}`." for verb in verbs if not re.search(verb + r"\b", text)]
+FILES = {file.stem: file for file in sorted(FOLDER.glob("corpus/*.txt"))}
+assert not FILES.keys() & FAMILIES.keys(), "a file of the corpus has the name of a family"
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="compatibility", description=__doc__)
-    parser.add_argument("action", choices=["record", "check"])
-    parser.add_argument("binary", type=lambda text: Path(text).resolve())
-    parser.add_argument("names", nargs="*", help="files of the corpus, without .txt (default: all)")
-    parser.add_argument("--release", choices=RELEASES, help="the release to record, or the only one to compare with")
-    options = parser.parse_intermixed_args()
-    known = sorted(file.stem for file in FOLDER.glob("corpus/*.txt"))
-    names = options.names or known
-    if not set(names) <= set(known):
-        parser.error("the corpus has " + ", ".join(known))
-    if not os.access(options.binary, os.X_OK):
-        parser.error(f"{options.binary} is no program")
-    if options.action == "record" and not options.release:
-        parser.error("say with --release which release this binary is")
-    files = [FOLDER / f"corpus/{name}.txt" for name in names]
-    releases = [options.release] if options.release else RELEASES
+    options = parse_options()
+    has_problems = False
+    for part in (run_corpus, run_families, run_with_engine):
+        for problem in part(options):
+            print(problem, flush=True)
+            has_problems = True
+    sys.exit(1 if has_problems else 0)
+
+
+def run_corpus(options: argparse.Namespace) -> Iterator[str]:
+    names = [name for name in options.files if not lacks_engine(name)]
+    if not names:
+        return
+    if options.action == "check":
+        yield from check_corpus(names, options.binary, options.releases)
+        return
     with ThreadPoolExecutor(os.cpu_count()) as pool:
-        if options.action == "record":
-            list(pool.map(lambda file: record(file, options.binary, options.release), files))
-            return
-        results = pool.map(lambda file: check(file, options.binary, releases), files)
+        list(pool.map(lambda name: recordings.record(FILES[name], options.binary, options.release), names))
+
+
+def check_corpus(names: list[str], binary: Path, releases: list[str]) -> list[str]:
+    recorded = {
+        f"{release} {name}": recordings.read_recording(file, release)
+        for release in RELEASES for name, file in FILES.items()
+    }
+    with ThreadPoolExecutor(os.cpu_count()) as pool:
+        results = pool.map(lambda name: recordings.check(FILES[name], binary, releases), names)
         found = [difference for result in results for difference in result]
     corrections = differences.read_corrections(FOLDER / "differences.ini")
     changelog = (ROOT / "CHANGELOG.md").read_text()
     compared = [f"{release} {name}" for release in releases for name in names]
     problems = list(differences.find_problems(found, corrections, changelog, compared)) + find_unused_verbs()
+    for correction in corrections:
+        problems += neighbours.find_problems(correction, recorded, found)
     if problems:
-        print("\n".join(problems))
-        sys.exit("Restore the released results, or show in Tests/Compatibility/differences.ini that they were wrong.")
-    print(f"compatibility: {len(found)} results differ from {' and '.join(releases)}, each with a proof.")
+        advice = "Restore the released results, or show in Tests/Compatibility/differences.ini that they were wrong."
+        return [*problems, advice]
+    print(f"compatibility: {len(found)} results of {len(names)} files differ from a release, each with a proof.")
+    return []
+
+
+def find_unused_verbs() -> list[str]:
+    text = "".join(file.read_text() for file in FILES.values())
+    verbs = re.findall(r"^#+ (swarmlab .+)$", (ROOT / "docs/reference/commands.md").read_text(), re.MULTILINE)
+    return [f"The corpus never runs `{verb}`." for verb in verbs if not re.search(verb + r"\b", text)]
+
+
+def run_families(options: argparse.Namespace) -> Iterator[str]:
+    releases = [release for release in options.releases if corpus.is_since(release, generated.FIRST_RELEASE)]
+    for family in options.families:
+        if not releases:
+            print(f"{family}: skipped, as generated uses begin with {generated.FIRST_RELEASE}")
+        elif options.action == "record":
+            generated.record(family, options.binary, options.release)
+        elif options.action == "check":
+            yield from generated.check(family, options.binary, releases)
+        elif options.action == "compare":
+            yield from generated.compare(family, options.binary, options.against, options.seeds)
+        else:
+            yield from generated.replay(family, options.binary, options.seeds)
+
+
+def lacks_engine(name: str) -> bool:
+    return corpus.needs_engine(name) and not session.TEST_ENGINE
+
+
+def run_with_engine(options: argparse.Namespace) -> Iterator[str]:
+    """Runs this program again beside a real engine, for the files that need one."""
+    names = [name for name in options.files if lacks_engine(name)]
+    names = [name for name in names if corpus.read_lines(FILES[name], options.releases[-1])]
+    if not names:
+        return
+    command = [sys.executable, "-B", Path(__file__).resolve().parent, options.action, options.binary, *names]
+    if options.release:
+        command += ["--release", options.release]
+    print(f"compatibility: starting an engine for {', '.join(names)}", flush=True)
+    if subprocess.call(["sh", ROOT / "scripts/with-engine", *command]):
+        yield "The uses of real containers have failed."
+        return
+    # A missing or stale recording is an error even where no engine can run.
+    for name in names:
+        recordings.read_recording(FILES[name], options.releases[-1])
+
+
+def parse_options() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(prog="compatibility", description=__doc__)
+    parser.add_argument("action", choices=["record", "check", "compare", "replay"])
+    parser.add_argument("binary", type=program_path)
+    parser.add_argument("names", nargs="*", help="files of the corpus, families, or `generated` (default: all)")
+    parser.add_argument("--release", choices=RELEASES, help="the release to record, or the only one to check against")
+    parser.add_argument("--against", type=program_path, help="for compare: the earlier binary")
+    parser.add_argument("--seeds", type=seed_range, help="for compare and replay: a seed, or FIRST-LAST")
+    options = parser.parse_intermixed_args()
+    takes_seeds = options.action in ("compare", "replay")
+    known = ["generated", *FAMILIES, *([] if takes_seeds else FILES)]
+    names = options.names or known
+    if not set(names) <= set(known):
+        parser.error(f"{options.action} takes " + ", ".join(known))
+    if options.action == "record" and not options.release:
+        parser.error("say with --release which release this binary is")
+    if takes_seeds != bool(options.seeds):
+        parser.error("compare and replay need --seeds, and the other actions take none")
+    if (options.action == "compare") != bool(options.against):
+        parser.error("compare needs --against, and the other actions take none")
+    options.files = [name for name in FILES if name in names]
+    options.families = [name for name in FAMILIES if name in names or "generated" in names]
+    options.releases = [options.release] if options.release else RELEASES
+    return options
+
+
+def program_path(text: str) -> Path:
+    if not os.path.isfile(text) or not os.access(text, os.X_OK):
+        raise argparse.ArgumentTypeError(f"{text} is no program")
+    return Path(text).resolve()
+
+
+def seed_range(text: str) -> range:
+    first, _, last = text.partition("-")
+    seeds = range(int(first), int(last or first) + 1)
+    if not seeds:
+        raise argparse.ArgumentTypeError("write the smaller seed first")
+    return seeds
 
 
 main()

@@ -7,6 +7,14 @@ FOLDER = Path(__file__).resolve().parents[2] / "Tests/Compatibility"
 RELEASES: list[str] = [line.split()[0] for line in (FOLDER / "releases").read_text().splitlines()]
 
 
+def is_since(release: str, first: str) -> bool:
+    return release in RELEASES[RELEASES.index(first):]
+
+
+def needs_engine(name: str) -> bool:
+    return name.startswith("real-")
+
+
 @dataclass
 class Line:
     # What is kept beside the exit status.
@@ -23,6 +31,6 @@ def read_lines(file: Path, release: str = RELEASES[-1]) -> list[Line]:
         kind, rest = text.split(maxsplit=1)
         if kind != "since":
             lines.append(Line(kind, rest))
-        elif RELEASES.index(rest) > RELEASES.index(release):
+        elif not is_since(release, rest):
             break
     return lines

@@ -17,6 +17,7 @@ class Correction:
     patterns: list[str]
     proof: str
     upgrade_step: str
+    neighbours: list[str]
 
 
 def compare(name: str, recorded: Results, found: Results) -> Iterator[str]:
@@ -38,7 +39,7 @@ def read_corrections(file: Path) -> list[Correction]:
     parser.read_string(file.read_text(), str(file))
     return [
         Correction(title, parser[title].get("differences", "").strip().splitlines(), parser[title].get("proof", ""),
-                   parser[title].get("upgrade", ""))
+                   parser[title].get("upgrade", ""), parser[title].get("neighbours", "").strip().splitlines())
         for title in parser.sections()
     ]
 
