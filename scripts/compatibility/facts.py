@@ -40,8 +40,9 @@ def flatten(value: object, path: str) -> Iterator[tuple[str, str]]:
             if key not in UNSTABLE_KEYS or f"{path}.{key}" in STABLE_PATHS:
                 yield from flatten(item, f"{path}.{key}")
     elif isinstance(value, list):
-        # Whether a task has stopped yet depends on the machine's speed.
-        value = [item for item in value if not isinstance(item, dict) or item.get("kind") != "task"]
+        if path == ".differences":
+            # Whether a task of one lab has stopped yet depends on the machine's speed.
+            value = [item for item in value if item.get("kind") != "task"]
         yield path, "[" + ", ".join(sorted({identity(item) for item in value})) + "]"
         for item in value:
             if isinstance(item, dict):
