@@ -22,6 +22,8 @@ package struct ProxyRoutes: Sendable {
     package var signIn: (service: String, host: String)?
     /// The Traefik router whose labels define the route.
     var router: String?
+    /// The ports of the entry points that this router names.
+    package var routerPorts: [UInt16] = []
     /// Why Traefik disables that router; nil if nothing shows that it does.
     package var mistake: TraefikRouterMistake?
   }
@@ -64,6 +66,7 @@ package struct ProxyRoutes: Sendable {
         route.signIn = Self.signIn(at: host, backendName: backendName)
         let own = backend.labels.map { ($0.key, $0.value) }
         route.mistake = config?.mistake(inTraefikRouter: route.router ?? "", own: own, labels: labels)
+        route.routerPorts = config?.namedPorts(ofTraefikRouter: route.router ?? "", labels: own) ?? []
         routes.append(route)
       }
       if proxy.service.sharesNetwork(with: backend) {

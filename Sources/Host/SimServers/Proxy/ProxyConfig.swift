@@ -117,6 +117,12 @@ public struct ProxyConfig: Hashable, Sendable {
     discovery.flatMap { TraefikConfigParser(provider: $0, labels: TraefikSettings(labels)).signInHost(ofRouter: name) }
   }
 
+  /// Returns the ports of the entry points that a router names in these labels.
+  public func namedPorts(ofTraefikRouter name: String, labels: [(String, String)]) -> [UInt16] {
+    guard let discovery else { return [] }
+    return TraefikConfigParser(provider: discovery, labels: TraefikSettings(labels)).namedPorts(ofRouter: name)
+  }
+
   /// Returns why Traefik disables a router of a service with the labels `own`. `labels` are those of all services.
   public func mistake(inTraefikRouter name: String, own: [(String, String)], labels: [(String, String)])
     -> TraefikRouterMistake?

@@ -359,6 +359,12 @@ extension TraefikConfigParser {
     return middlewares.lazy.compactMap { $0["forwardauth.address"] }.first.map(ProxyRoute.host)
   }
 
+  func namedPorts(ofRouter name: String) -> [UInt16] {
+    let points = settings.section(under: "entrypoints")
+    let named = router(named: name).commaSeparatedValues(forKey: "entrypoints").map { $0.lowercased() }
+    return named.filter(points.names.contains).map { Self.parseEntryPointPort(of: points.section(under: $0)) }
+  }
+
   /// `own` are the labels of the service that declares the router.
   func mistake(inRouter name: String, own: TraefikSettings) -> TraefikRouterMistake? {
     let router = router(named: name)

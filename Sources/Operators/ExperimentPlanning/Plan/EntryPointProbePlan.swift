@@ -11,7 +11,7 @@ struct EntryPointProbePlan {
   /// A report line for each way into the application that no probe covers.
   private(set) var unmeasured: [String] = []
 
-  /// The port of Traefik's dashboard, which serves no routes.
+  /// The usual port of Traefik's dashboard. A route is expected there only if its router says so.
   private static let dashboardPort: UInt16 = 8080
 
   init(of application: ApplicationDescription, spec: ExperimentSpec) throws(ExperimentError) {
@@ -83,13 +83,10 @@ struct EntryPointProbePlan {
     var probes: [AvailabilityProbe] = []
     for (proxy, configuration) in application.routes {
       let ports = published.filter { $0.service == proxy }
-      let webPorts = ports.filter { $0.targetPort != dashboardPort }
       for route in configuration.routes where !application.ignored.contains(route.backend) {
         // The probe of the port itself covers a default route.
         if route.host == nil, route.path == "/", application[proxy].needs.contains(route.backend) { continue }
-        for var probe in route.port.map({ port in ports.filter { $0.targetPort == port } })
-          ?? (webPorts.isEmpty ? ports : webPorts)
-        {
+        for var probe in candidates(for: route, among: ports, beside: configuration.routes) {
           probe.hostHeader = route.host
           probe.path = route.path
           probe.evidence = route.evidence
@@ -99,6 +96,22 @@ struct EntryPointProbePlan {
       }
     }
     return probes
+  }
+
+  /// Returns those of a proxy's ports that may serve a route. A request may be redirected from its router's entry point.
+  private static func candidates(
+    for route: ProxyRoutes.Route, among ports: [AvailabilityProbe], beside routes: [ProxyRoutes.Route]
+  ) -> [AvailabilityProbe] {
+    if let port = route.port { return ports.filter { $0.targetPort == port } }
+    let webPorts = ports.filter { $0.targetPort != dashboardPort }
+    if webPorts.isEmpty { return ports }
+    let named = ports.filter { route.routerPorts.contains($0.targetPort) }
+    if named.isEmpty { return webPorts }
+    let needsDashboardPort = named.allSatisfy { $0.targetPort == dashboardPort }
+    // On another entry point, the same request may belong to another service.
+    let rivals = routes.filter { $0.backend != route.backend && $0.host == route.host && $0.path == route.path }
+    let taken = Set(rivals.flatMap(\.routerPorts)).subtracting(route.routerPorts)
+    return (needsDashboardPort ? ports : webPorts).filter { !taken.contains($0.targetPort) }
   }
 
   private mutating func addNamedProbe(

@@ -44,13 +44,19 @@ extension VersionComparison {
   mutating func addChangesOfUnprobedRoutes() {
     let broken = newInterface.brokenEntryPoints.filter(oldInterface.brokenEntryPoints.contains)
     for probe in pair.new.probes where broken.contains(probe.displayName) && pair.new.isCritical(probe) {
-      guard let name = probe.routedTo, pair.hasOtherRouters(name),
+      guard let name = probe.routedTo, pair.hasOtherRouters(name), !answersOnSomePort(probe),
         !result.doubts.contains(where: { $0.service == name })
       else { continue }
       let cause = pair.new.routerMistake(of: probe).map { " Here, \($0.description)." } ?? ""
       let text = "The route \(probe.displayName) of \(name) has changed, but answers in neither version." + cause
       result.doubts.append(.init(kind: GateResult.entryPointKind, service: name, text: text))
     }
+  }
+
+  /// A route is tried on several ports of its proxy, and needs only one.
+  private func answersOnSomePort(_ route: AvailabilityProbe) -> Bool {
+    let working = newInterface.entryPoints.keys.compactMap { pair.new.probesByName[$0] }
+    return working.contains { ($0.routedTo, $0.hostHeader, $0.path) == (route.routedTo, route.hostHeader, route.path) }
   }
 }
 
