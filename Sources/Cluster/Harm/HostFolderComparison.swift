@@ -35,11 +35,24 @@ package struct HostFolderComparison {
     let shared = new.rulesOutNodes(of: old) ? kept.map { Loss.Premise(shared: cleanPath($0.source)) } : []
     let dropped = mounts.filter { !kept.contains($0) }.map(\.source)
     if dropped.isEmpty { return shared }
-    let fact = "\(new.name) can do without what it has written to \(dropped.englishList)"
-    return [Loss.Premise(key: "disposable:" + new.name, fact: fact)] + shared
+    return [Loss.Premise(disposable: dropped, of: new.name)] + shared
   }
 
   private func successor(of old: ServiceSpec) -> ServiceSpec? {
     after.first { $0.name == old.name } ?? after.first { $0.isRenamed(from: old, before: before, after: after) }
+  }
+}
+
+extension Loss {
+  /// The loss of folders that may hold no data.
+  package init(ofFolders folders: [String], of service: String) {
+    self.init(dataOf: service, unless: Premise(disposable: folders, of: service))
+  }
+}
+
+extension Loss.Premise {
+  fileprivate init(disposable folders: [String], of service: String) {
+    self.init(
+      key: "disposable:" + service, fact: "\(service) can do without what it has written to \(folders.englishList)")
   }
 }

@@ -50,6 +50,8 @@ package struct ServiceDescription: Sendable {
   package var storage: StorageScope = .task
   /// The folders in the container at which an unknown program can write to its node. They may hold state.
   package var hostFolders: [String] = []
+  /// Whether only a pin suggests that `paths` hold data. Losing them is then a question.
+  package var isDataInDoubt: Bool = false
   package var writers: Writers = .unknown
   /// The services whose tasks form one clustered store, including this one. Empty if it is not clustered.
   package var members: [String] = []

@@ -12,6 +12,8 @@ package struct DataReader {
 
   /// Words that mark a bind mount as holding data, rather than code or configuration.
   private static let dataWords: [String] = ["data", "upload", "storage", "media", "files", "db"]
+  private static let usualCodeFolders: [String] = ["/app", "/app/src", "/code", "/src", "/usr/src/app"]
+  private static let scriptEndings: [String] = [".jar", ".js", ".mjs", ".php", ".py", ".rb"]
 
   /// `declaredVolumes` are those that were read from the image. `isBuilt` says that the user has its Dockerfile, and
   /// `codeFolder` is that of the user's stack file.
@@ -70,11 +72,26 @@ package struct DataReader {
     }
   }
 
-  /// The folders to which the program can write on its node, whatever their names. Those beside the stack file are its code.
+  /// The folders to which the program can write on its node, apart from those with its code.
   package var writableHostFolders: [String] {
     let binds = container.mounts.filter { $0.kind == .bind && Self.canKeepFiles(on: $0) && !Self.isConfiguration($0) }
-    let outsideCode = binds.filter { mount in codeFolder.map { mount.source.hasPrefix($0 + "/") } != true }
-    return outsideCode.map(\.target).filter { !Self.isStateless(folder: $0) }
+    return binds.filter { !holdsCode($0) }.map(\.target).filter { !Self.isStateless(folder: $0) }
+  }
+
+  /// Returns whether a folder lies beside the stack file, is mounted where images have their code, or has what is run.
+  private func holdsCode(_ mount: Mount) -> Bool {
+    if let codeFolder, mount.source.hasPrefix(codeFolder + "/") { return true }
+    let target = cleanPath(mount.target)
+    return Self.usualCodeFolders.contains(target) || programFiles.contains { $0.isWithin(folder: target) }
+  }
+
+  /// The paths of the executable and of the scripts that the command names.
+  private var programFiles: [String] {
+    let words = container.command + container.args
+    // Without an entrypoint of the service's own, the first word may be an argument of the image's.
+    let executable = container.command.prefix(1).filter { $0.contains("/") }
+    let scripts = words.filter { Self.scriptEndings.contains(where: $0.hasSuffix) }
+    return (executable + scripts).map { cleanPath($0.hasPrefix("/") ? $0 : container.dir + "/" + $0) }
   }
 
   /// Those of `writableHostFolders` that may hold data, because nothing says where the program keeps any.

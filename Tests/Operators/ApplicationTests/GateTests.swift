@@ -131,19 +131,76 @@ import Testing
     #expect(result.regressions.map(\.key) == ["data-lost:s_db"])
   }
 
-  @Test(arguments: [("/opt/a:", "/opt/b:", true), (":/books", ":/data", true), ("ledger:1", "ledger:1.1", false)])
-  func aPinnedProgramKeepsItsFolderWhateverThatIsCalled(old: String, new: String, losesData: Bool) throws {
+  @Test(arguments: [
+    ("/opt/a:", "/opt/b:", true), (":/books", ":/pages", true), ("worker1", "worker2", true),
+    ("ledger:1", "ledger:1.1", false),
+  ])
+  func aFolderThatAPinnedProgramLosesIsAQuestion(old: String, new: String, losesFolder: Bool) throws {
     let stack = """
       services:
         db: {image: shop/ledger:1, volumes: ["/opt/a:/books"], deploy: {placement: {constraints: [node.hostname==worker1]}}}
       """
     let result = try edit(old, new, in: ["stack.yml": stack], Self.nodes + ["--fault", "kill-task s_db"])
-    #expect(result.regressions.map(\.key) == (losesData ? ["data-lost:s_db"] : []))
+    #expect(result.regressions.map(\.text) == [])
+    #expect(result.doubts.map(\.key) == (losesFolder ? ["data-lost:s_db"] : []))
   }
 
-  @Test func aNewConfigNeedsItsFile() throws {
-    let result = try edit("configs: {site:", "configs: {more: {file: absent.ini}, site:")
-    #expect(result.regressions.map(\.key) == ["refused:s_more"])
+  @Test(arguments: [
+    ("configs: [site]", [String]()), ("configs: [site, more]", []),
+    ("configs: [{source: more, target: site}]", ["refused:s_more"]),
+  ])
+  func aNewConfigNeedsItsFileOnlyInPlaceOfACommittedOne(use: String, keys: [String]) throws {
+    let added = Self.shop.mapValues {
+      $0.replacing("configs: {site:", with: "configs: {more: {file: absent.ini}, site:")
+    }
+    let result = try compare(
+      added.mapValues { $0.replacing("configs: [site]", with: use) }, with: Self.shop, Self.crashes)
+    #expect(result.regressions.map(\.key) == keys)
+    #expect(result.unknowns.contains { $0.includes("generates") } == keys.isEmpty)
+  }
+
+  @Test func aFirstConfigMayBeGenerated() throws {
+    let old = ["stack.yml": "services: {web: {image: nginx}}"]
+    let new = ["stack.yml": "services: {web: {image: nginx, configs: [a]}}\nconfigs: {a: {file: absent.ini}}"]
+    let result = try compare(new, with: old, Self.nodes + ["--fault", "kill-task s_web"])
+    #expect((result.regressions + result.doubts).map(\.text) == [])
+  }
+
+  /// The other service has the same rule on the first entry point, or a route that does not answer.
+  @Test(arguments: [8080, 9000], [("PathPrefix(`/`)", "web"), ("Host(`a.test`)", "absent")])
+  func aRouteIsJudgedOnItsOwnEntryPoint(port: Int, other: (rule: String, entryPoint: String)) throws {
+    let stack = """
+      services:
+        proxy:
+          image: traefik:v3.6
+          command: [--providers.swarm, "--entrypoints.web.address=:80", "--entryPoints.api.address=:\(port)"]
+          ports: ["80:80", "\(port):\(port)"]
+          volumes: ["/var/run/docker.sock:/var/run/docker.sock"]
+        other:
+          image: shop/other
+          deploy:
+            labels:
+              - traefik.http.routers.other.rule=\(other.rule)
+              - traefik.http.routers.other.entrypoints=\(other.entryPoint)
+              - traefik.http.services.other.loadbalancer.server.port=80
+        web:
+          image: shop/web
+          deploy:
+            labels:
+              - traefik.http.routers.web.rule=PathPrefix(`/`)
+              - traefik.http.routers.web.entrypoints=api
+              - traefik.http.services.web.loadbalancer.server.port=80
+              - traefik.http.middlewares.zip.compress=true
+              - note=1
+      """
+    let arguments = ["--managers", "1", "--workers", "0", "--fault", "kill-task s_web"]
+    func keys(withMiddleware name: String) throws -> [String?] {
+      let result = try edit(
+        "note=1", "traefik.http.routers.web.middlewares=" + name, in: ["stack.yml": stack], arguments)
+      return (result.regressions + result.doubts).map(\.key)
+    }
+    #expect(try keys(withMiddleware: "zip") == [])
+    #expect(try keys(withMiddleware: "absent").contains("entry-point:s_web"))
   }
 
   @Test(arguments: [

@@ -78,8 +78,37 @@ import Testing
       """
     let lab = try PlannedLab(deploying: stack, folders: ["/opt/a"])
     let moved = ["stack.yml": stack.replacing("worker1", with: "worker2")]
-    #expect(try lab.plan("--max-outage 1m stack deploy -c stack.yml s", files: moved).verdict == .failed)
+    #expect(try lab.plan("--max-outage 1m stack deploy -c stack.yml s", files: moved).verdict == .cannotTell)
     #expect(try lab.plan("--max-outage 1m service update --force s_app").verdict == .passed)
+  }
+
+  @Test(
+    arguments: [
+      ("/code", "[]", 0), ("/opt/shop", "[node, /opt/shop/main.js]", 0), ("/books", "[/books/a]", 2),
+      ("/uploads", "[]", 1),
+    ],
+    [true, false])
+  func aPinnedProgramsFolderIsJudgedByWhatItHolds(
+    folder: (target: String, command: String, status: Int), isReplaced: Bool
+  ) throws {
+    let mount = "'/srv/41:\(folder.target)'"
+    let stack = """
+      services:
+        web: {image: nginx, ports: ["80:80"]}
+        app:
+          image: shop/ledger:1
+          command: \(folder.command)
+          volumes: [\(mount)]
+          deploy: {placement: {constraints: [node.hostname==worker1]}}
+      """
+    let edited = isReplaced ? stack.replacing("/41", with: "/42") : stack.replacing(mount, with: "")
+    let files = ["stack.yml": edited.replacing("ledger:1", with: "ledger:2")]
+    let lab = try PlannedLab(deploying: stack, folders: ["/srv/41", "/srv/42"])
+    let report = try lab.plan("--max-outage 1m stack deploy -c stack.yml s", files: files)
+    #expect(Int(report.verdict.exitCode) == folder.status, "\(report.text)")
+    let result = try gate(files, after: ["stack.yml": stack])
+    #expect(result.regressions.isEmpty == (folder.status != 1))
+    #expect(result.doubts.isEmpty == (folder.status != 2))
   }
 
   /// `key` is the assumption on which the verdict rests; nil if the edit passes.

@@ -6,8 +6,8 @@ import SwarmManager
 import SwarmModel
 
 extension CatalogedService {
-  /// Returns the node's folders to which the single, pinned task of an unknown program can write. Whatever their names,
-  /// they are why it is pinned.
+  /// Returns the node's folders to which the single, pinned task of an unknown program can write. They may be
+  /// why it is pinned.
   package func foldersOfPinnedProgram(describedAs description: ServiceDescription) -> [String] {
     if description.evidence[.state]?.kind == .stated { return [] }
     let guess = descriptionWithoutName ?? description

@@ -38,18 +38,30 @@ extension StackPair {
   package var lostFiles: [(object: String, path: String)] {
     // A secret's file is often on some machines only.
     let known = objects.filter { $0.oldContent != nil && !($0.isSecret && $0.path == $0.oldPath) }
-    return (known.map { ($0.name, $0.path) } + newConfigFiles).filter { !new.files.files.contains($0.1) }
+    let missing = known.filter { !new.files.files.contains($0.path) }.map { (object: $0.name, path: $0.path) }
+    return missing + newConfigsWithoutFile.filter { replacesCommittedConfig($0.object) }
   }
 
-  private var newConfigFiles: [(String, String)] {
-    let earlier = old.stacks.flatMap(\.definition.configs)
-    let earlierPaths = earlier.compactMap { $0.value["file"].string }
-    guard earlierPaths.allSatisfy(old.files.files.contains) else { return [] }
-    // A file that was mounted from the nodes is one that the deployment copies.
-    let mounted = old.stacks.flatMap(\.services).flatMap(\.mounts).map { $0.source.split(separator: "/").last }
-    return new.stacks.flatMap(\.definition.configs).compactMap { name, config in
-      guard let path = config["file"].string, !earlier.contains(where: { $0.key == name }) else { return nil }
-      return mounted.contains(path.split(separator: "/").last) ? nil : (name, path)
+  /// The new configs whose missing files the deployment may generate.
+  package var possiblyGeneratedFiles: [(object: String, path: String)] {
+    newConfigsWithoutFile.filter { !replacesCommittedConfig($0.object) }
+  }
+
+  private var newConfigsWithoutFile: [(object: String, path: String)] {
+    new.stacks.flatMap(\.definition.configs).compactMap { name, config in
+      guard let path = config["file"].string, !new.files.files.contains(path) else { return nil }
+      return old.stacks.contains { $0.definition.configs.contains(name) } ? nil : (name, path)
+    }
+  }
+
+  /// Returns whether a service gets a config in place of another, and no config of the old version was generated.
+  private func replacesCommittedConfig(_ name: String) -> Bool {
+    let earlier = old.stacks.flatMap(\.definition.configs).filter { $0.value["file"].string != nil }
+    guard earlier.compactMap({ $0.value["file"].string }).allSatisfy(old.files.files.contains) else { return false }
+    return new.services.compactMap(versions).contains { before, after in
+      let targets = after.container.configs.filter { $0.configName == name }.map(\.file?.name)
+      let replaced = before.container.configs.filter { targets.contains($0.file?.name) }.map(\.configName)
+      return earlier.contains { replaced.contains($0.key) }
     }
   }
 
@@ -62,6 +74,7 @@ extension StackPair {
     let folders = old.application.facts[name]?.foldersOfPinnedProgram(describedAs: oldGuesses[name]) ?? []
     if !folders.isEmpty {
       description.state = .data
+      description.isDataInDoubt = true
       description.paths = folders
       description.storage = .node
     }

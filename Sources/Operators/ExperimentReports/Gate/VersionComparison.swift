@@ -40,6 +40,9 @@ package struct VersionComparison {
 
     let hasOldStarted = starts.contains { $0.inconclusiveReason == nil }
     addLostFiles(pair.lostFiles.filter { !isUntracked($0.path) })
+    for (object, path) in pair.possiblyGeneratedFiles where !isUntracked(path) {
+      result.unknowns.append("whether the deployment generates \(path), the missing file of the config \(object)")
+    }
     addUnsetVariables()
     addContradictions(besidesThoseOf: baseline)
     addStandInNotes()

@@ -62,7 +62,7 @@ struct HarmRecorder {
     if watcher == nil, let end, application.services.contains(where: { $0.value.state == .data }) {
       ledgerOfTasks.observe(end.runningContainers)
     }
-    let observed = lossesOfData(of: services) + (isDryRun ? ledger.doubtfulLosses : []) + measured
+    let observed = lossesOfData(of: services) + doubtfulLosses(besides: measured) + measured
     return HarmRecord(from: start, to: end, observed: observed, hasUserCommands: hasUserCommands)
   }
 
@@ -72,8 +72,29 @@ struct HarmRecorder {
   }
 
   private func lossesOfData(of services: [ScenarioResult.AvailabilityMeasurement]) -> [Loss] {
-    let ofSingleStores = ledger.losses.filter { application[$0.service].members.isEmpty }
+    let ofSingleStores = ledger.losses.filter {
+      application[$0.service].members.isEmpty && foldersInDoubt(of: $0).isEmpty
+    }
     return ofSingleStores + services.filter(hasClusterLostData).map { Loss(.dataLost, of: $0.name) }
+  }
+
+  /// Returns the losses of data that rest on a premise, unless the specs have already raised that question.
+  private func doubtfulLosses(besides measured: [Loss]) -> [Loss] {
+    guard isDryRun else { return [] }
+    let asked = measured.filter { $0.kind == .dataLost }.map(\.service)
+    let ofFolders = ledger.losses.filter { !asked.contains($0.service) }.compactMap { loss -> Loss? in
+      let folders = foldersInDoubt(of: loss)
+      return folders.isEmpty ? nil : Loss(ofFolders: folders, of: loss.service)
+    }
+    return ledger.doubtfulLosses + ofFolders
+  }
+
+  /// Returns the node's folders that a loss is about, if only a pin suggests that they hold data.
+  private func foldersInDoubt(of loss: Loss) -> [String] {
+    guard isDryRun, loss.kind == .dataLost, let facts = application.facts[loss.service] else { return [] }
+    let description = application[loss.service]
+    let targets = description.isDataInDoubt ? description.paths : facts.foldersOfPinnedProgram(describedAs: description)
+    return facts.service.mounts.filter { targets.contains($0.target) }.map(\.source)
   }
 
   var watchesContainers: Bool { watcher != nil }
