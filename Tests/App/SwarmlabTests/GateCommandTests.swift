@@ -39,6 +39,10 @@ import Testing
     "echo two >site; export GIT_DIR=$PWD/.git GIT_INDEX_FILE=.git/index; gate --against HEAD",
     "cp deploy/s.yml ../good; printf '\\t-' >>deploy/s.yml; commit broken; cp ../good deploy/s.yml; echo two >site; gate --against HEAD",
     """
+    cp deploy/s.yml ../good; git mv deploy/s.yml deploy/old.yml; commit old; git mv deploy/old.yml deploy/s.yml
+    echo '[' >>deploy/s.yml; commit broken; cp ../good deploy/s.yml; echo two >site; gate --against HEAD
+    """,
+    """
     mkdir ../outer; cd ../outer; git init -q; git -c protocol.file.allow=always submodule -q add ../repo inner
     ln -s inner/deploy deploy; commit outer; (cd inner; echo two >site; commit two); commit next; gate --against HEAD~1
     """,
@@ -55,6 +59,50 @@ import Testing
         git config core.autocrlf true; gate --against HEAD
         """)
     #expect(result.lines == ["0", "merge base", "1", "0"])
+  }
+
+  @Test func aBranchThatHasMovedItsDataLetsTheUserChoose() throws {
+    let result = try Command().script(
+      Self.prelude + """
+        write() { echo "{services: {web: {image: 'mongo:7', volumes: ['$1:/data/db']}$2}, volumes: {$1: {}}}" >deploy/s.yml; }
+        write rows ''; commit base; git tag base
+        git checkout -q -b grown; write rows ', shop: {image: nginx, ports: [80:80]}'; commit shop
+        git checkout -q -b live base; write restored ''; commit restore; git checkout -q base
+        gate --against grown
+        gate --against live; said 'live~0'; said 'live[.][.][.]'
+        gate --against live~0; gate --against live...; gate --against live --accept data-lost:s_web
+        write restored ''; gate --against live; said 'has this change already'; gate --against grown
+        write third ''; gate --against live
+        """)
+    #expect(result.lines == ["0", "2", "live~0", "live...", "1", "0", "0", "0", "has this change already", "1", "1"])
+  }
+
+  @Test(arguments: [
+    "services: {web: {image: nginx} # $GONE", "services: {web: {image: $GONE}",
+    "services: {web: {image: nginx, prots: [], hostname: $GONE}}",
+    "services: {web: {image: nginx, secrets: [undefined]}} # $GONE",
+  ])
+  func noVariableIsBlamedForASlipThatItCannotCure(broken: String) throws {
+    let result = try Command().script(
+      Self.prelude + """
+        cp deploy/s.yml ../good; echo '\(broken)' >deploy/s.yml; commit broken; cp ../good deploy/s.yml
+        gate --against HEAD; said 'is compared'
+        """)
+    #expect(result.lines == ["0", "is compared"])
+  }
+
+  @Test func aStackIsNewOnlyIfGitShowsThatDockerNeverTookIt() throws {
+    let result = try Command().script(
+      Self.prelude + """
+        cp deploy/s.yml ../good; echo 'services: [' >deploy/s.yml; commit broken
+        git clone -q --depth 1 "file://$PWD" ../shallow
+        (cd ../shallow; cp ../good deploy/s.yml; gate --against HEAD)
+        echo 'services: {web: {image: nginx, ports: [80:80]}}' >t.yml; git checkout -q --orphan fresh; commit broken
+        cp ../good deploy/s.yml; gate --against HEAD; said 'so it is new'
+        echo 'stacks: {s: [deploy/s.yml], t: [t.yml]}' >swarm.yml; sed -i.bak s/80:80/81:80/ t.yml
+        swarmlab experiment swarm.yml --seeds 1 --fault 'kill-task s_web' --against HEAD >../out || said entry-point:t_web
+        """)
+    #expect(result.lines == ["2", "0", "so it is new", "entry-point:t_web"])
   }
 
   @Test func theRepairOfAFileIsNotBlamedForWhatItHadBefore() throws {

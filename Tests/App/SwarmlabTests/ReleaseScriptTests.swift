@@ -54,8 +54,9 @@ import Testing
       test "$(act main "$old")" = "$old" && git cat-file -t "$old"
       act main 1111111111111111111111111111111111111111
       git tag deployed HEAD~1; act main "$old"
+      git checkout -q -b behind HEAD~1; test "$(act behind 0000)" = "$(git rev-parse HEAD)" && echo 'merge base'
       """)
-    #expect(result.lines == ["tree", "origin/main", "commit", "HEAD~1", "deployed"])
+    #expect(result.lines == ["tree", "origin/main", "commit", "HEAD~1", "deployed", "merge base"])
   }
 
   @Test func nothingIsPublishedUntilBothArchitecturesAreThere() throws {

@@ -15,6 +15,7 @@ struct Gate {
   private var git: Git?
   private var baseline: Baseline?
   private var pair: StackPair?
+  private var branchTip: BranchTip?
   private var notes: [String] = []
   private var acceptedKeys: [String]
   /// Why the previous version cannot be read; nil if it can, or if there is none.
@@ -47,9 +48,11 @@ struct Gate {
   private mutating func read(revision name: String, reading input: ExperimentInputReader) throws(ExperimentError) {
     guard let folder = git?.folder else { throw .badInput("--against needs -c stack.yml, in your own terminal.") }
     let repository = try Git(repositoryOf: folder, workingDirectory: input.recorded.workingDirectory)
-    let previous = try PreviousVersion(name, of: plan, in: repository, reading: input)
+    let target = try repository.resolve(name)
+    let previous = try PreviousVersion(at: target.id, named: name, of: plan, in: repository, reading: input)
+    branchTip = target.tip.map { BranchTip(commit: $0, branch: name, plan: plan, git: repository, input: input) }
     git = repository
-    notes = previous.notes
+    notes = [target.note].compactMap(\.self) + previous.notes
     acceptedKeys += previous.acceptedKeys
     switch previous.outcome {
     case .found(let found): pair = found
@@ -101,6 +104,7 @@ struct Gate {
     result.acceptedCount = baseline?.weaknessCount ?? 0
     result.notes = notes + result.notes
     result.accept(acceptedKeys)
+    branchTip?.correct(&result, of: report, acceptedKeys: acceptedKeys, simulate: simulate)
     result.addGuesses(of: plan, previous: pair?.old)
     report.judge(by: result, keepsFindings: pair == nil && baseline == nil)
   }

@@ -4,7 +4,7 @@ import ArgumentParser
 package struct GateOptions: ParsableArguments {
   @Option(
     help: ArgumentHelp(
-      "Fail only for what is worse than in this git revision, such as origin/main. For a branch, that is the merge base.",
+      "Fail only for what is worse than in this git revision, such as origin/main. For a branch, that is the merge base, and its newest commit is checked for lost data. BRANCH... means only the first, and BRANCH~0 only the second.",
       valueName: "revision"))
   package var against: String?
   @Option(help: ArgumentHelp("Fail only for what is new or worse than in this baseline.", valueName: "file"))

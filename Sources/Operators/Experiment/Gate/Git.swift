@@ -58,22 +58,57 @@ struct Git {
     return (try? git.run(["check-ignore", "--quiet", "--", "./" + path.dropFirst(parent.count)])) != nil
   }
 
-  /// Returns the commit or tree that `--against` means, and a sentence if that is not simply the one that it names.
-  func resolve(_ revision: String) throws(ExperimentError) -> (id: String, note: String?) {
+  /// What `--against` means.
+  struct Target {
+    /// The commit or tree to compare with.
+    let id: String
+    /// A sentence, if that is not simply the one that was named.
+    var note: String?
+    /// The newest commit of a branch that has moved on, unless the user has asked for the merge base.
+    var tip: String?
+  }
+
+  func resolve(_ written: String) throws(ExperimentError) -> Target {
+    let asksForMergeBase = written.hasSuffix("...")
+    let revision = asksForMergeBase ? String(written.dropLast(3)) : written
     func id(as kind: String) -> String? { firstLine(["rev-parse", "--verify", "\(revision)^{\(kind)}"]) }
     guard !revision.hasPrefix("-"), let tip = id(as: "commit") ?? id(as: "tree") else {
       let remedy = isShallow ? Self.shallowRemedy : "Name a commit, tag or branch, such as HEAD~1, and fetch it first."
-      throw .badInput("--against \(revision): git does not know this revision. \(remedy)")
+      throw .badInput("--against \(written): git does not know this revision. \(remedy)")
     }
     let reference = firstLine(["rev-parse", "--symbolic-full-name", revision]) ?? ""
-    guard ["refs/heads/", "refs/remotes/"].contains(where: reference.hasPrefix) else { return (tip, nil) }
+    let isBranch = ["refs/heads/", "refs/remotes/"].contains(where: reference.hasPrefix)
+    guard isBranch || asksForMergeBase else { return Target(id: tip) }
     // During a merge, the work tree has the commits of both sides.
     let merged = firstLine(["rev-parse", "--verify", "MERGE_HEAD"]).map { [$0] } ?? []
     guard let base = firstLine(["merge-base", tip, "HEAD"] + merged) else {
       let remedy = isShallow ? " " + Self.shallowRemedy : ""
-      return (tip, "git finds no merge base with \(revision), so its newest commit is the previous version." + remedy)
+      return Target(
+        id: tip,
+        note: "git finds no merge base with \(revision), so its newest commit is the previous version." + remedy)
     }
-    return (base, base == tip ? nil : "\(revision) has moved on, so the merge base \(base.prefix(8)) is compared.")
+    if base == tip { return Target(id: tip) }
+    let note = "\(revision) has moved on, so the merge base \(base.prefix(8)) is compared."
+    return Target(id: base, note: note, tip: asksForMergeBase ? nil : tip)
+  }
+
+  /// The commits that have the earlier versions of some paths, the newest first.
+  struct History {
+    var commits: [String]
+    /// False if the limit or a shallow clone may hide some.
+    var isComplete: Bool = false
+    /// Whether the last one is the commit before the paths were added.
+    var endsBeforePaths: Bool = false
+  }
+
+  func history(of paths: [String], before commit: String, atMost limit: Int) -> History {
+    let changes = (try? list(["rev-list", "--first-parent", "--max-count=\(limit + 1)", commit, "--"] + paths)) ?? []
+    let earlier = changes.filter { $0 != commit }
+    guard let oldest = changes.last, changes.count <= limit else { return History(commits: earlier) }
+    guard let parent = firstLine(["rev-parse", "--verify", oldest + "~1"]) else {
+      return History(commits: earlier, isComplete: !isShallow)
+    }
+    return History(commits: earlier + [parent], isComplete: true, endsBeforePaths: true)
   }
 
   private var isShallow: Bool { firstLine(["rev-parse", "--is-shallow-repository"]) == "true" }

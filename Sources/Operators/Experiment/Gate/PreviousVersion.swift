@@ -10,7 +10,7 @@ import YAML
 struct PreviousVersion {
   enum Outcome {
     case found(StackPair)
-    /// git shows that there was no such stack, or it had no service that runs.
+    /// git shows that there was no such stack, that docker never took it, or that it had no service that runs.
     case new
     /// The sentence says why it cannot be read, and what to do.
     case unreadable(String)
@@ -30,17 +30,19 @@ struct PreviousVersion {
   /// How many earlier versions are tried if docker refuses the one that was named.
   private static let searchLimit: Int = 20
 
-  init(_ name: String, of plan: ExperimentPlan, in git: Git, reading input: ExperimentInputReader)
+  /// `name` is what the user calls the commit.
+  init(
+    at commit: String, named name: String, of plan: ExperimentPlan, in git: Git, reading input: ExperimentInputReader
+  )
     throws(ExperimentError)
   {
     self.name = name
     self.plan = plan
     self.input = input
     self.git = git
-    let (commit, note) = try git.resolve(name)
     acceptedKeys = git.acceptedKeys(since: commit)
     let version = try read(commit)
-    notes = [note].compactMap(\.self) + version.notes
+    notes = version.notes
     var refusal: String?
     do { if !version.stacks.isEmpty { outcome = .found(try pair(with: version)) } } catch {
       guard case .badInput(let reason) = error else {
@@ -66,16 +68,18 @@ struct PreviousVersion {
   {
     let paths = refused.stacks.flatMap(\.files).map(input.absolutePath)
     let texts = paths.compactMap { try? ExperimentInputReader(refused.files, otherwise: input).readUnicodeText($0) }
-    let lacking = plan.variablesThatAreNotSet(onlyUsedIn: texts, reading: input)
+    let lacking = Set(refused.stacks.compactMap { self.refusal(of: $0, in: refused) }.flatMap(\.lackingVariables))
+      .sorted()
     if !lacking.isEmpty {
       let remedy = "It may need \(lacking.englishList): add --env NAME=VALUE."
       outcome = .unreadable("The stack of \(name) cannot be read: \(refusal). \(remedy)")
       return
     }
-    let listing = ["rev-list", "--first-parent", "--max-count=\(Self.searchLimit + 1)", commit, "--"]
-    let history = (try? git.list(listing + paths.map(refused.files.pathInRepository))) ?? []
-    for earlier in history.dropFirst() {
+    let history = git.history(of: paths.map(refused.files.pathInRepository), before: commit, atMost: Self.searchLimit)
+    var versions = [refused]
+    for earlier in history.commits {
       let version = try read(earlier)
+      versions.append(version)
       guard !version.stacks.isEmpty, var pair = try? pair(with: version), version.files.neededSubmodule == nil else {
         continue
       }
@@ -86,6 +90,32 @@ struct PreviousVersion {
     }
     outcome = .unreadable(
       "The stack of \(name) cannot be read: \(refusal). Name the revision that is deployed with --against.")
+    if !history.isComplete { return }
+    // A stack that is older than its paths has been moved, and the history of its earlier paths was not read.
+    if history.endsBeforePaths, versions.last?.stacks.isEmpty == false { return }
+    leaveOutStacksNeverDeployed(in: versions)
+  }
+
+  /// Takes a stack for new if docker refuses all its versions. The first of those is the named one.
+  private mutating func leaveOutStacksNeverDeployed(in versions: [Version]) {
+    let possiblyDeployed = versions.flatMap { version in
+      version.stacks.filter { refusal(of: $0, in: version)?.isCertain != true }.map(\.name)
+    }
+    if versions.contains(where: { $0.files.neededSubmodule != nil }) { return }
+    var rest = versions[0]
+    let newStacks = rest.stacks.map(\.name).filter { !possiblyDeployed.contains($0) }
+    rest.stacks.removeAll { newStacks.contains($0.name) }
+    if rest.stacks.isEmpty {
+      outcome = .new
+    } else {
+      guard let pair = try? pair(with: rest) else { return }
+      outcome = .found(pair)
+    }
+    notes += newStacks.map { "docker refuses every earlier version of the stack \($0), so it is new." }
+  }
+
+  private func refusal(of stack: ExperimentSpec.Stack, in version: Version) -> StackRefusal? {
+    StackRefusal(of: stack, before: plan, reading: ExperimentInputReader(version.files, otherwise: input))
   }
 
   private struct Version {

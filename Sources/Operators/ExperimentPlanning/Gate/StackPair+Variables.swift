@@ -50,12 +50,6 @@ extension ExperimentPlan {
     let bare = VariableUse.namesWithoutDefault(in: stackFileTexts.map(\.text))
     return unsetVariables.filter(bare.contains)
   }
-
-  /// Returns the variables without a value or a default that some texts use, and that this plan's files do not.
-  package func variablesThatAreNotSet(onlyUsedIn texts: [String], reading input: ExperimentInputReader) -> [String] {
-    let bare = Set(VariableUse.namesWithoutDefault(in: texts)).subtracting(emptyVariables)
-    return bare.filter { !spec.variables.contains($0) && input.environmentVariable($0) == nil }.sorted()
-  }
 }
 
 extension StackService {

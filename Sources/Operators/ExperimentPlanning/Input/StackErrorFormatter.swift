@@ -34,6 +34,11 @@ struct StackErrorFormatter {
     return ([opening] + shown + more).joined(separator: "\n  ")
   }
 
+  /// Returns whether the files have an obstacle in a setting that uses no variable.
+  func hasObstacleWithoutVariable(reading host: any CLIHost) -> Bool {
+    obstacleLines(reading: host).contains { !$0.hasUnsetVariable }
+  }
+
   /// Returns a line for each obstacle to a swarm, in the order of the files.
   private func obstacleLines(reading host: any CLIHost) -> [(text: String, hasUnsetVariable: Bool)] {
     let missingImages = StackFileObstacle.missingImages(in: files.map { Array($0.text.utf8) })
