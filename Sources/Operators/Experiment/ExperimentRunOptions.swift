@@ -69,8 +69,8 @@ package struct ExperimentRunOptions: ParsableArguments {
     try reports.checkPaths(and: gate.writeBaseline, in: host)
     var plans = try options.makePlans(reading: input, usesRealEngines: isReal && !describe, allowsRefusal: true)
     try checkOutputs(against: plans, reading: input)
+    host.warnOfInputs(of: plans)
     try reportAndThrowRefusal(of: plans, in: host)
-    host.warnOfStaleLocks(of: plans)
     if describe {
       host.write(
         Array(try plans[0].applicationDescriptionYAML(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
@@ -103,12 +103,12 @@ package struct ExperimentRunOptions: ParsableArguments {
   ) throws -> Int32 {
     try reports.checkPaths(and: nil, in: host)
     let plans = try options.makePlans(reading: input, usesRealContainers: true, allowsRefusal: true)
+    host.warnOfInputs(of: plans)
     try reportAndThrowRefusal(of: plans, in: host)
     if plans.contains(where: { $0.spec.capturedFile != nil }) {
       throw ExperimentError.badInput(
         "a capture lacks the secrets and settings that real programs need: use -c stack.yml in place of --from.")
     }
-    host.warnOfStaleLocks(of: plans)
     if describe {
       let yaml = try experiment.describe(plans[0], seed: UInt64(seed), reading: input, simulate: simulate)
       host.write(Array(yaml.utf8), to: .output)
@@ -192,9 +192,10 @@ package struct ExperimentRunOptions: ParsableArguments {
 
 extension CLIHost {
   /// Writes to standard error, because a summary leaves out what is not covered.
-  func warnOfStaleLocks(of plans: [ExperimentPlan]) {
-    for message in Set(plans.compactMap(\.staleLockMessage)).sorted() {
-      write(Array("swarmlab: \(message).\n".utf8), to: .error)
+  func warnOfInputs(of plans: [ExperimentPlan]) {
+    let messages = plans.compactMap(\.staleLockMessage) + plans.compactMap(\.spec.standInVariablesMessage)
+    for message in Set(messages).sorted() {
+      write(Array("swarmlab: \(message.printable).\n".utf8), to: .error)
     }
   }
 }

@@ -33,6 +33,39 @@ import Testing
     #expect(lines == ["clean"] + hidden + ["env TAG=alpine", "env REPLICAS=1", "env INTERVAL=90s", "nginx:alpine"])
   }
 
+  @Test func aSavedDescriptionRunsAndSaysWhichValuesItLacks() throws {
+    let lines = try Command().script(
+      """
+      echo 'services: {web: {image: nginx, environment: {GREETING: $GREETING}, ports: ["${AUTH_HTTP:-80}:80"]}}' >stack.yml
+      save() { \(Self.experiment) --fault 'kill-task s_web' --describe "$@" >saved.yml; }
+      run() { swarmlab experiment saved.yml --seeds 1 "$@" >out 2>errors && echo 0 || echo $?; grep -o 'add --env .*' errors || true; }
+      save -e GREETING=hello; run; run -e GREETING=hello
+      save -e AUTH_HTTP=8080; run | grep -v NAME=; run -e AUTH_HTTP=8080
+      """
+    ).lines
+    #expect(lines == ["0", "add --env GREETING=VALUE.", "0", "64", "add --env AUTH_HTTP=VALUE.", "0"])
+  }
+
+  @Test func noReportHoldsTheTokenOfAStep() throws {
+    let lines = try Command().script(
+      """
+      echo 'services: {web: {image: nginx, ports: ["80:80"]}}' >stack.yml
+      cat >steps.yml <<'END'
+      expect: [no replaced tasks]
+      scenarios:
+        - steps: [{run: docker service update -d --env-add TOKEN=made-up-one s_web}]
+        - steps: [{run: echo made-up-two >/token}, {run: cat /token; false}]
+        - steps: [{run: "docker service update -d --health-cmd 'false made-up-three' --health-interval 1s s_web"}]
+      END
+      for format in summary table markdown json; do
+        \(Self.experiment) steps.yml --format $format --html r.html --junit r.xml --csv r.csv >r.$format 2>&1 || true
+      done
+      grep -l made-up r.* || echo clean; grep -l 'TOKEN=(hidden) s_web' r.html r.json
+      """
+    ).lines
+    #expect(lines == ["clean", "r.html", "r.json"])
+  }
+
   @Test func aRefusedStackGivesStatus64AndTheReportsThatWereAskedFor() throws {
     let lines = try Command().script(
       """

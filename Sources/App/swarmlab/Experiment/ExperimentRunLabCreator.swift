@@ -79,9 +79,10 @@ struct ExperimentRunLabCreator {
         CommandLineIO.printLine("  " + command("clock advance", "\((step.time - time).tenths)s"))
         time = step.time
       }
-      let words = step.command.split(separator: " ", maxSplits: 2).map(String.init)
+      let words = step.commandToType.split(separator: " ", maxSplits: 2).map(String.init)
       CommandLineIO.printLine(
-        "  " + (words.count == 3 && words[0] == "swarmlab" ? command(words[1], words[2]) : step.command).printable)
+        "  " + (words.count == 3 && words[0] == "swarmlab" ? command(words[1], words[2]) : step.commandToType).printable
+      )
     }
     CommandLineIO.printLine(
       "`\(command("clock resume"))` lets time pass, as docker commands need; `\(command("dashboard"))` shows the swarm. With --replay, the steps are done for you."

@@ -90,7 +90,7 @@ package struct DryRun {
     for path in options.reports.paths where readFiles.contains(host.resolvingSymlinks(input.absolutePath(path))) {
       throw ExperimentError.badInput("the report would replace \(path), which the plan reads: name a new file.")
     }
-    host.warnOfStaleLocks(of: [plan])
+    host.warnOfInputs(of: [plan])
     var report = makeReport(of: try runSeeds(options.seeds, of: plan, simulate: simulate), plan: plan)
     try survey?.examine(&report) { [self] presumptions, seeds in
       var changed = spec

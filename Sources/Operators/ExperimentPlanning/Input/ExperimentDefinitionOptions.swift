@@ -147,7 +147,11 @@ package struct ExperimentDefinitionOptions: ParsableArguments {
         if isReal { throw .badInput("a captured swarm runs only in the simulator; leave out --from or --backend.") }
         spec.captured = try input.readCapturedSwarm(path)
       }
-      let plan = try ExperimentPlan(spec, input, isReal: isReal, allowsRefusal: allowsRefusal)
+      let plan: ExperimentPlan
+      do { plan = try ExperimentPlan(spec, input, isReal: isReal, allowsRefusal: allowsRefusal) } catch {
+        guard case .badInput(let reason) = error, let message = spec.standInVariablesMessage else { throw error }
+        throw .badInput("\(reason)\nNote that \(message).")
+      }
       if let path = spec.capturedFile, spec.stacks.isEmpty,
         plan.restore?.idleServices.isSuperset(of: plan.services) == true
       {

@@ -159,6 +159,7 @@ package struct ExperimentPlan: Sendable {
       assumptions.append("\(image.reference.familiar) declares what the lock has for \(locked.familiar)")
     }
     assumptions += unset.map { "the variable \($0) is not set, so it has its default or is empty" }
+    if let message = spec.standInVariablesMessage { assumptions.append(message) }
     gaps = own.filter { !$0.keepsRunning }.map { "\($0.name) is a job or has no replicas, and is not watched" }
     gaps += application.ignored.map { "\($0) is ignored" } + entryPoints.gaps
     if let staleLockMessage { gaps.insert(staleLockMessage, at: 0) }

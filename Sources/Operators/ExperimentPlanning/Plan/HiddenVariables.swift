@@ -5,6 +5,7 @@ import EngineTypes
 import OSSupport
 import ServiceReading
 import SimBase
+import Timeline
 
 /// The variables of `--env`, of an experiment file and of the environment whose values stay out of reports.
 ///
@@ -70,6 +71,17 @@ package struct HiddenVariables: Sendable {
   /// A short value or an ordinary word also occurs in a report by chance.
   private static func isDistinctive(_ value: String) -> Bool {
     value.count >= (value.allSatisfy(\.isLowercase) ? 12 : 6)
+  }
+}
+
+extension ExperimentSpec {
+  /// Says which variables of the experiment's file still have the stand-in that `--describe` wrote; nil if none has.
+  package var standInVariablesMessage: String? {
+    let names = variables.filter { $0.value == HiddenVariables.standIn && !typedVariables.contains($0.key) }.map(\.key)
+    if names.isEmpty { return nil }
+    let options = names.map { "--env \($0)=VALUE" }.joined(separator: " ")
+    return "the experiment's file has only the placeholder `\(HiddenVariables.standIn)` for \(names.englishList). "
+      + "Write the real value there, or add \(options)"
   }
 }
 

@@ -106,11 +106,12 @@ extension ScenarioExecutor {
   /// Runs a command line in the simulated shell of a surviving manager, while monitoring continues.
   func runCommand(_ line: String) throws(ExperimentError) {
     moveProbesAway(from: [])
-    recordStep(line, repeatedBy: .command(line))
+    let shownLine = masked(line).text
+    recordStep(shownLine, repeatedBy: .command(line))
     let session = prompts.session(at: .node(backend.firstNodeNames[manager.index]))
     let drainedBefore = drainedNodeNames
     let firstState = monitor.history.states.count
-    monitor.history.begin(Disruption(kind: .other, command: line), lasting: .zero)
+    monitor.history.begin(Disruption(kind: .other, command: shownLine), lasting: .zero)
     var outcome: (output: [UInt8], status: Int?)?
     backend.scheduler.startTask { outcome = session.runScript(line, timeout: Self.longestRecovery) }
     try monitorCluster { outcome != nil }
@@ -127,6 +128,20 @@ extension ScenarioExecutor {
     moveProbesAway(from: [])
     guard let (output, status) = outcome, status != 0 else { return }
     let lastLine = String(decoding: output, as: UTF8.self).split(separator: "\n").last ?? ""
-    throw .cannotTell("`\(line)` \(status.map { "ended with \($0)" } ?? "did not end"): \(lastLine)")
+    let ending = status.map { "ended with \($0)" } ?? "did not end"
+    throw .cannotTell("`\(shownLine)` \(ending): \(maskOfScripts.masking(String(lastLine)))")
+  }
+
+  private func masked(_ script: String) -> MaskedScript {
+    MaskedScript(script, names: plan.services + backend.firstNodeNames)
+  }
+
+  /// A step may print what an earlier one has stored.
+  private var maskOfScripts: SecretMask {
+    var mask = SecretMask()
+    for case .command(let script) in scenario.steps.map(\.action) {
+      for value in masked(script).hiddenValues { mask.add(value) }
+    }
+    return mask
   }
 }

@@ -7,12 +7,18 @@ import World
 
 /// The result of one scenario on one seed. Times are relative to the scenario's start.
 package struct ScenarioResult: Sendable, Archivable {
-  /// A step that was performed, written as a command that a user can type.
+  /// A step that was performed, written as a command without the values that may be secret.
   package struct PerformedStep: Sendable, Archivable {
     package var time: Duration = .zero
     package var command: String = ""
     /// What repeats the step in a lab; nil if an earlier step's action does. It is not archived.
     package var action: FaultScenario.Action?
+
+    /// The command with its hidden values, for a user who repeats the step.
+    package var commandToType: String {
+      guard case .command(let script) = action, command.includes(SecretMask.placeholder) else { return command }
+      return script
+    }
 
     package init() {}
     init(time: Duration, command: String, action: FaultScenario.Action?) {
