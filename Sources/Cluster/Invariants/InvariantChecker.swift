@@ -249,6 +249,8 @@ public struct InvariantChecker: Sendable {
     at host: HostID, afterIndex known: UInt64, status: RaftStatus, cluster: ClusterID, in world: World
   ) {
     let first = max(known + 1, swarms[existing: cluster].firstKept)
+    // The parts of a split swarm may have diverged in entries that can no longer be compared.
+    if known > 0, first > known + 1, splits.contains(cluster) { return splits[cluster] = true }
     if first > status.committed { return }
     for index in first...status.committed {
       guard let entry = world[host].logEntry(at: index) else { continue }
@@ -269,6 +271,7 @@ public struct InvariantChecker: Sendable {
       }
       counts.entries += 1
       let found = swarms[existing: cluster].applyCommittedEntry(entry, at: world.now)
+      swarms[existing: cluster].forgetEntries { world[host].logEntry(at: $0) == nil }
       counts.placements += found.placements
       for (invariant, facts) in found.broken {
         reportViolation(of: invariant, at: world.now, details: "\(facts) (entry \(index))")

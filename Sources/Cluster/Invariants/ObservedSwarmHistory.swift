@@ -60,9 +60,6 @@ struct ObservedSwarmHistory: Sendable {
   var overlong = SortedMap<ServiceSlot, TaskHistoryLimitBreach>()
   private(set) var commits = 0
 
-  /// The number of Raft log entries that the checker keeps for comparison. This is enough for any lagging manager,
-  /// because a manager that falls further behind is sent a snapshot instead.
-  static let retainedEntryCount: UInt64 = 20_000
   /// How long a node that can be reached may keep a secret that it no longer needs.
   static let secretGracePeriod = Duration.seconds(60)
   /// Returns an upper bound on the time that a scheduling pass spends on tasks that already have a node. `commitTime`
@@ -123,10 +120,6 @@ struct ObservedSwarmHistory: Sendable {
     committed = entry.index
     commits += 1
     log[entry.index] = CommittedRaftEntry(entry)
-    if entry.index > ObservedSwarmHistory.retainedEntryCount {
-      log[entry.index - ObservedSwarmHistory.retainedEntryCount] = nil
-      firstKept = entry.index - ObservedSwarmHistory.retainedEntryCount + 1
-    }
     var findings = CheckResults()
     if case .change = entry.kind { return findings }
     guard case .changes(let changes)? = entry.payload?.value.body else { return findings }
@@ -146,6 +139,14 @@ struct ObservedSwarmHistory: Sendable {
     }
     findings.broken += claims.takeConflicts()
     return findings
+  }
+
+  /// Forgets the entries that the most advanced manager has compacted. A manager that lacks them is sent a snapshot.
+  mutating func forgetEntries(while isCompacted: (UInt64) -> Bool) {
+    while firstKept < committed, isCompacted(firstKept) {
+      log[firstKept] = nil
+      firstKept += 1
+    }
   }
 
   // MARK: Tasks

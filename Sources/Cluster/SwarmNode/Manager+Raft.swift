@@ -41,8 +41,6 @@ extension Manager {
   static let sendTimeout = Duration.seconds(2)
   static let probeTimeout = Duration.seconds(5)
   static let heldLimit = 256
-  /// A restarting manager takes a snapshot if its Raft log is larger than this many bytes.
-  static let longLogBytes: Int = 64 << 10
 
   /// Processes Raft's pending output (its `Ready` batches), and lets the leader components propose writes. Returns when
   /// no work remains, or when log records must first be written to disk.
@@ -108,6 +106,7 @@ extension Manager {
   private mutating func applyCommittedEntry(
     _ entry: RaftEntry<ManagerLogEntry>, at now: Instant, rng: inout SeededRNG, into out: inout Outbox<ManagerAction>
   ) {
+    appliedBytesSinceSnapshot += entry.size
     if case .change = entry.kind {
       replyToCommittedRaftJoin(entry, into: &out)
       return
@@ -145,24 +144,6 @@ extension Manager {
   mutating func loadSnapshot(_ snapshot: RaftSnapshot<ManagerLogEntry>) {
     guard case .changes(let changes)? = snapshot.payload?.value.body else { return }
     store = Store(contents: changes)
-  }
-
-  /// Compacts the Raft log into a snapshot if one is due. A snapshot is due at the cluster's snapshot interval, and
-  /// after the manager restarts with a long log.
-  ///
-  /// **Differs from Docker**, which uses only the interval. Each restart of a lab replaces all tasks, which adds a few
-  /// very large log entries. The interval counts entries, not bytes, so reaching it would take hundreds of restarts.
-  /// Meanwhile the saved lab would keep growing and take longer to load.
-  private mutating func compactLogIfDue(into out: inout Outbox<ManagerAction>) {
-    guard let interval = store.cluster?.value.spec.snapshotInterval else { return }
-    let hasReplayedLog = compactionIndex.map { raft.status.applied >= $0 } ?? false
-    guard hasReplayedLog || raft.isSnapshotDue(interval: interval) else { return }
-    compactionIndex = nil
-    let payload = ManagerLogEntry(changes: store.contents)
-    guard let snapshot = raft.makeSnapshot(Shared(payload), size: payload.size) else { return }
-    _ = durable.tryApplyRecord(.snapshot(snapshot))
-    raft.tryCompactLog(to: snapshot)
-    out.post(.rewriteLog(RaftWAL.encodeFile(durable.records)))
   }
 
   mutating func leaveRaft(into out: inout Outbox<ManagerAction>) {

@@ -76,6 +76,10 @@ public struct Manager: Sendable {
   var taskLimit: Int = InputLimits.tasks
   /// The Raft log index after which the manager takes a snapshot. Nil unless the manager restarted with a long log.
   var compactionIndex: UInt64?
+  /// The size of the entries applied since this manager started or last took a snapshot.
+  var appliedBytesSinceSnapshot: Int = 0
+  /// Whether the log has outgrown the store at least once since this manager started.
+  var hasCompactedEarly: Bool = false
 
   /// The approximate maximum number of illegal task state transitions that `rejectedTaskWrites` records.
   static let rejectedTaskWriteLimit = 100

@@ -21,6 +21,8 @@ public struct RaftConfig: Sendable {
   public var maxInflightMessages = 256
   /// The number of applied entries that stay in the log after a snapshot, so that slow followers can still catch up.
   public var keptEntries: UInt64 = 500
+  /// The most bytes of entries that `compactLogEarly(to:)` keeps for a slow follower. swarmkit has no such limit.
+  public var maxBytesForSlowFollowers: Int = 16 << 20
   /// A deliberate Raft bug, so that a test can verify that randomized fault testing detects it.
   package var plantedBug: InjectedRaftBug?
 

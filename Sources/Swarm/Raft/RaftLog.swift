@@ -12,9 +12,8 @@ import SimBase
 /// Source: etcd-io/raft `log.go`, `log_unstable.go`, `storage.go` (`MemoryStorage`).
 struct RaftLog<Payload: Sendable>: Sendable {
   /// The entries, in chunks. Every chunk but the last has `chunkSize` entries, and the first starts at log index
-  /// `base`.
+  /// `firstIndex`.
   private var chunks: [[RaftEntry<Payload>]] = []
-  private var base: UInt64
   /// The index of the first entry that has not been compacted, even if the log is empty.
   private(set) var firstIndex: UInt64
   /// The index of the last entry, or `firstIndex - 1` if the log is empty.
@@ -23,6 +22,8 @@ struct RaftLog<Payload: Sendable>: Sendable {
   private var termBeforeFirst: UInt64
   /// The latest snapshot of the state machine, which is sent to followers that are too far behind.
   private(set) var snapshot: RaftSnapshot<Payload>?
+  /// The index from which the snapshot interval counts.
+  private(set) var intervalStart: UInt64
   /// Whether `snapshot` came from the leader and is not applied yet.
   private(set) var isSnapshotPending = false
   /// The highest index known to be durable on a majority.
@@ -38,7 +39,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   init(snapshot: RaftSnapshot<Payload>?, entries: [RaftEntry<Payload>]) {
     self.snapshot = snapshot
     let start = snapshot?.index ?? 0
-    base = start + 1
+    intervalStart = start
     firstIndex = start + 1
     lastIndex = start
     termBeforeFirst = snapshot?.term ?? 0
@@ -54,7 +55,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   /// The log entry at `index`. Traps if the index is out of range.
   subscript(index: UInt64) -> RaftEntry<Payload> {
     precondition(index >= firstIndex && index <= lastIndex, "entry \(index) is not in \(firstIndex)...\(lastIndex)")
-    let offset = Int(index - base)
+    let offset = Int(index - firstIndex)
     return chunks[offset / Self.chunkSize][offset % Self.chunkSize]
   }
 
@@ -132,7 +133,7 @@ struct RaftLog<Payload: Sendable>: Sendable {
   private mutating func truncate(from index: UInt64) {
     if index > lastIndex { return }
     precondition(index > committed, "entry \(index) is committed (up to \(committed)) and cannot change")
-    let kept = Int(index - base)
+    let kept = Int(index - firstIndex)
     let whole = kept / Self.chunkSize
     chunks.removeSubrange((whole + 1)...)
     chunks[whole].removeSubrange((kept % Self.chunkSize)...)
@@ -199,19 +200,28 @@ struct RaftLog<Payload: Sendable>: Sendable {
   /// Stores a local snapshot and drops the entries that it covers, except for the last `entryCount` of them. Returns
   /// false if the snapshot is outdated.
   mutating func tryCompact(to snapshot: RaftSnapshot<Payload>, keepingEntries entryCount: UInt64) -> Bool {
+    guard tryStore(snapshot) else { return false }
+    intervalStart = snapshot.index
+    if snapshot.index > entryCount { dropEntries(through: snapshot.index - entryCount) }
+    return true
+  }
+
+  /// Stores a local snapshot. Returns false if the snapshot is outdated.
+  mutating func tryStore(_ snapshot: RaftSnapshot<Payload>) -> Bool {
     if isSnapshotPending || snapshot.index <= self.snapshot?.index ?? 0 { return false }
     precondition(snapshot.index <= applied, "a snapshot at \(snapshot.index) of a state machine at \(applied)")
     self.snapshot = snapshot
-    if snapshot.index <= entryCount { return true }
-    let cut = snapshot.index - entryCount
-    guard cut >= firstIndex, let term = term(at: cut) else { return true }
+    return true
+  }
+
+  /// Frees the entries up to `cut`, which the snapshot must cover.
+  mutating func dropEntries(through cut: UInt64) {
+    guard cut >= firstIndex, let term = term(at: cut) else { return }
+    let kept = (cut..<lastIndex).map { self[$0 + 1] }
+    chunks = []
     termBeforeFirst = term
     firstIndex = cut + 1
-    let dead = Int(firstIndex - base) / Self.chunkSize
-    let dropped = min(dead, chunks.count)
-    chunks.removeFirst(dropped)
-    base += UInt64(dropped * Self.chunkSize)
-    if chunks.isEmpty { base = lastIndex + 1 }
-    return true
+    lastIndex = cut
+    for entry in kept { appendEntry(entry) }
   }
 }

@@ -8,6 +8,8 @@ public struct RaftMessage<Payload: Sendable>: Sendable {
   public let to: RaftID
   /// The sender's term.
   public let term: UInt64
+  /// In a heartbeat, the leader's `RaftNode.replicatedIndex`. etcd has no such field.
+  var replicatedIndex: UInt64 = 0
   public let kind: Kind
 
   /// The type and content of a Raft message.

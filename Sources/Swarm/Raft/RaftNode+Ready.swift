@@ -126,9 +126,10 @@ extension RaftNode {
 
   // MARK: Snapshots
 
-  /// Returns whether `interval` entries were applied since the last snapshot. An interval of 0 disables snapshots.
+  /// Returns whether `interval` entries were applied since the last snapshot, not counting early ones. An interval of
+  /// 0 disables snapshots.
   public func isSnapshotDue(interval: UInt64) -> Bool {
-    interval > 0 && log.applied - min(log.applied, log.snapshot?.index ?? 0) >= interval
+    interval > 0 && log.applied - min(log.applied, log.intervalStart) >= interval
   }
 
   /// Wraps `payload` in a snapshot at the last applied index. `payload` is the state machine's data at that index.

@@ -193,6 +193,7 @@ extension RaftNode {
     case .heartbeat(let commit):
       // The leader may have confused this member with another and overestimated its log; that must not trap.
       log.raiseCommitIndex(to: min(commit, log.lastIndex))
+      announcedReplicatedIndex = message.replicatedIndex
       enqueueMessage(.heartbeatReply, to: message.from)
     case .snapshot(let snapshot):
       let isRestored = tryRestoreFromSnapshot(snapshot)

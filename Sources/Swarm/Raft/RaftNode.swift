@@ -57,6 +57,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
   public internal(set) var nextTick: Instant
   /// Whether this member starts an election immediately once it finds that it is the cluster's only member.
   var campaignsIfAlone = false
+  /// The `replicatedIndex` in the last heartbeat that this member received.
+  var announcedReplicatedIndex: UInt64 = 0
 
   // What the next `RaftReadyBatch` is made of.
   var messages: [RaftMessage<Payload>] = []
@@ -260,7 +262,8 @@ public struct RaftNode<Payload: Sendable>: Sendable {
 
   /// Queues a message in the current term. Votes and acknowledgements are held until the state is persisted.
   mutating func enqueueMessage(_ kind: RaftMessage<Payload>.Kind, to recipient: RaftID) {
-    let message = RaftMessage(from: id, to: recipient, term: term, kind: kind)
+    var message = RaftMessage(from: id, to: recipient, term: term, kind: kind)
+    if case .heartbeat = kind { message.replicatedIndex = replicatedIndex }
     switch kind {
     case .voteReply, .appendReply, .appendRejection: messagesAfterPersist.append(message)
     case .vote, .append, .heartbeat, .heartbeatReply, .snapshot, .timeoutNow, .transferLeadership:

@@ -358,7 +358,11 @@ struct Storm {
     guard let snapshot = seats[place].snapshot else { return }
     sync(place)
     seats[place].snapshot = nil
-    if seats[place].node?.tryCompactLog(to: snapshot) == true { counts.compactions += 1 }
+    if snapshot.index % 4 == 0, snapshot.index > seats[place].node?.log.snapshot?.index ?? 0 {
+      seats[place].node?.compactLogEarly(to: snapshot)
+    } else if seats[place].node?.tryCompactLog(to: snapshot) == true {
+      counts.compactions += 1
+    }
     // Half of the disks are tidied up: a new file that says the same.
     if rng.randomBool(numerator: 1, denominator: 2),
       let durable = try? RaftWAL.replay([seats[place].file], payloadType: Op.self).durable
