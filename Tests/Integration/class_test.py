@@ -217,6 +217,22 @@ class Limits(ClassTest):
         self.assertEqual(status(ada.url + "lesson", {}), 200)
         self.assertEqual(status(ada.url + "links"), 200)
 
+    def test_a_crash_loop_and_backups_do_not_count_against_a_student(self) -> None:
+        self.up()
+        ada = self.join("Ada")
+        ada.run(f"docker service create -d --name loop --replicas 10 -e A={'a' * 3000} alpine")
+        for _ in range(5):
+            self.assertEqual(status(ada.url + "clock/advance", {"for": "2m"}), 200)
+        self.room.verb("stop")
+        folder = pathlib.Path(self.room.folder, "labs/student1")
+        self.assertLess(sum(path.stat().st_size for path in folder.rglob("*")), 20 << 20)
+        (folder / "recovery").mkdir()
+        with open(folder / "recovery/disks", "wb") as backup:
+            backup.truncate(200 << 20)
+        self.room.verb("up")
+        ada.connect()
+        self.assertIn("loop", ada.run("docker service ls"))
+
     def test_an_endless_command_holds_up_nobody_and_is_reset(self):
         self.up()
         ada, bob = self.join("Ada"), self.join("Bob")

@@ -146,19 +146,32 @@ final class StudentLab {
     }
   }
 
-  /// Kills a lab whose folder exceeds its size limit. This call blocks.
+  /// Kills a lab in which the student has stored too much. This call blocks.
   static func enforceDiskLimit(on folder: LabFolder) { if isOverDiskLimit(folder) { folder.signalServer(SIGKILL) } }
 
   private static func isOverDiskLimit(_ folder: LabFolder) -> Bool {
-    Files.totalSize(of: folder.absolutePath) > StudentLimits.diskBytes
+    // Most folders are small, which spares reading their state.
+    if Files.totalSize(of: folder.absolutePath) <= StudentLimits.diskBytes { return false }
+    return folder.storedContentBytes > StudentLimits.diskBytes || folder.stateBytes > StudentLimits.stateBytes
   }
 
+  /// The size of a state's own records above which a second start is worth its time.
+  private static let largeRecordBytes: Int = 64 << 20
   private static let remedy: String = "Restarting the lesson gives a new one."
   private static let diskRefusal: ClassroomRequestError = ClassroomRequestError(
     507, "it holds more than its limit of \(StudentLimits.diskBytes >> 20) MiB")
 
   private static func resumeLab(_ folder: LabFolder, ofStudent number: Int, for lesson: ClassroomLesson) throws {
     if isOverDiskLimit(folder) { throw diskRefusal }
+    let needsCompaction = !folder.isRunning && folder.stateBytes - folder.storedContentBytes > largeRecordBytes
+    try launchServer(of: folder, ofStudent: number, for: lesson)
+    if !needsCompaction { return }
+    // That start has compacted the Raft logs, but a lab keeps the state that it started from until its next start.
+    try folder.stop()
+    try launchServer(of: folder, ofStudent: number, for: lesson)
+  }
+
+  private static func launchServer(of folder: LabFolder, ofStudent number: Int, for lesson: ClassroomLesson) throws {
     folder.waitUntilStopped()
     // Restarting the lab records its socket folder again.
     if folder.isRunning, !folder.sockets.isOwned(by: folder) { try folder.stop() }

@@ -47,7 +47,7 @@ public struct LabServerMain: Sendable {
   public func run(holding labLock: LabLock, allowingOtherUsers: Bool, isForeground: Bool, ready: () -> Void) throws {
     labLock.tryWriteStatus(.starting)
     let plan = try folder.readConfiguration()
-    StudentLimits.limitProcessResources(for: plan, isLabServer: true)
+    StudentLimits.limitStartingServer(for: plan, in: folder)
     CurrentProcess.raiseDescriptorLimit()
     var signals = sigset_t()
     sigemptyset(&signals)
@@ -75,6 +75,7 @@ public struct LabServerMain: Sendable {
     }.wait()
     CrashReporter.startHangWatchdog(cpuSecondsLimit: 0)
     CurrentProcess.releaseFreeHeapMemoryToSystem()
+    StudentLimits.limitRunningServer(for: plan)
     try Files.remove(folder.beforeStartPath)
     for path in [folder.crashesPath, folder.copiedPath] { try Files.removeFile(path) }
     pthread_sigmask(SIG_BLOCK, &signals, nil)

@@ -36,6 +36,32 @@ import Testing
     #expect(try Files.read(path).count < 300)
   }
 
+  @Test("a lab's content is its files, each once, and not its records, history or backups")
+  func storedContent() throws {
+    let lab = LabFolderLocator(state: folder, runtime: folder).labFolder(named: "lab")
+    try Files.makeFolder(lab.path)
+    let records = [UInt8](repeating: 1, count: 50_000)
+    let file = [UInt8](repeating: 2, count: 9_000)
+    let smallFile = [UInt8](repeating: 3, count: 600)
+    let state = StateFile(lab.disksPath, bodies: BlobStore(lab.blobsPath))
+    try state.writeFullState(serverState: serverState, simulationState: [records, file, [1], file, [1], smallFile])
+    for path in [lab.journalPath, lab.startPath, lab.recoveryPath] { try Files.write(records, to: path) }
+    try Files.write(smallFile, to: lab.progressPath)
+    #expect(lab.storedContentBytes == 10_200 + Files.size(of: lab.disksPath + ".length"))
+  }
+
+  @Test("a limit on changes compacts a state that has not doubled")
+  func limitOnChanges() throws {
+    let state = StateFile(path, bodies: blobs)
+    state.mostChangeBytes = 8_000
+    try state.writeFullState(serverState: serverState, simulationState: [[UInt8](repeating: 0, count: 50_000)])
+    for byte: UInt8 in [1, 2] {
+      #expect(!state.needsCompaction)
+      try state.appendChanges(serverState: serverState, changes: [[1], [UInt8](repeating: byte, count: 5_000)])
+    }
+    #expect(state.needsCompaction && !state.hasMostlyChanges)
+  }
+
   @Test(
     "rewriting the state removes unreferenced blobs, and keeps those of an epoch's start"
   )

@@ -9,20 +9,53 @@ import OSSupport
 package enum StudentLimits {
   package static let nodes: Int = 12
   package static let tasks: Int = 300
-  /// The maximum size of the lab's folder.
+  /// The maximum of `LabFolder.storedContentBytes`.
   package static let diskBytes: Int = 128 << 20
+  /// The maximum of `LabFolder.stateBytes`. It limits what a student stores inside the lab's records, such as configs.
+  package static let stateBytes: Int = 4 * diskBytes
+  /// The most changes that a state file collects. They count towards `diskBytes` only once it is compacted.
+  static let uncompactedBytes: Int = 16 << 20
+  static let memoryBytes: Int = 256 << 20
+  private static let mostStartMemoryBytes: Int = 2 << 30
   /// The size limit, in bytes, for the files in a student's lesson terminal. The files written by a node's containers
   /// have the same limit, on each node.
   package static let fileBytes: Int = 8 << 20
   /// The maximum output buffered for a client that is not reading.
   package static let unreadBytes: Int = 16 << 20
 
-  /// Limits this process's memory and CPU use if the lab is sandboxed. Unless this process is the lab's server, it is
-  /// also set to exit when its parent exits.
-  package static func limitProcessResources(for plan: LabConfiguration, isLabServer isServer: Bool = false) {
+  /// Limits this process's memory and CPU use if the lab is sandboxed, and makes it exit when its parent exits.
+  package static func limitProcessResources(for plan: LabConfiguration) {
+    if plan.isConfined { limitProcess(memoryBytes: memoryBytes, endsWithParent: true) }
+  }
+
+  /// Limits a sandboxed lab's server while it starts. A start holds the stored state several times, and if it ran out
+  /// of memory, recovery would undo the student's work.
+  package static func limitStartingServer(for plan: LabConfiguration, in folder: LabFolder) {
     if !plan.isConfined { return }
-    ProcessResourceLimiter.start(memoryBytes: 256 << 20, cpuPercent: 25, burstSeconds: 5, endsWithParent: !isServer)
+    limitProcess(memoryBytes: min(memoryBytes + 6 * folder.stateBytes, mostStartMemoryBytes), endsWithParent: false)
+  }
+
+  /// Takes back the memory that `limitStartingServer` has added.
+  package static func limitRunningServer(for plan: LabConfiguration) {
+    if !plan.isConfined { return }
+    resetPeakMemory()
+    limitProcess(memoryBytes: memoryBytes, endsWithParent: false)
+  }
+
+  private static func limitProcess(memoryBytes: Int, endsWithParent: Bool) {
+    ProcessResourceLimiter.start(
+      memoryBytes: memoryBytes, cpuPercent: 25, burstSeconds: 5, endsWithParent: endsWithParent)
     shareOneHeapAmongThreads()
+  }
+
+  /// The limiter watches the peak. Where that cannot be reset, its limit stays just above the peak of the start.
+  private static func resetPeakMemory() {
+    #if canImport(Glibc)
+      let file = open("/proc/self/clear_refs", O_WRONLY | O_CLOEXEC)
+      if file < 0 { return }
+      defer { close(file) }
+      _ = Files.tryWriteAll(toDescriptor: file, bytes: Array("5".utf8))
+    #endif
   }
 
   /// glibc gives each thread a heap of its own, and each heap keeps what it has once needed. A class has hundreds of them.

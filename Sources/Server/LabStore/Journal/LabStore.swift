@@ -31,6 +31,9 @@ package final class LabStore {
   private var threadBefore: Int64
   /// Whether the last state write failed. If so, the next write must contain the whole state.
   private var hasFailed = false
+  /// Whether an input has changed the lab since the last whole state. Recovery from crashes can undo such a change only
+  /// while the state file has the records before it.
+  private var hasUndoableChange: Bool = false
   /// State that has been captured from the simulation but not yet written.
   private var parts: [PendingWrite] = []
   /// Whether other threads are writing large blobs.
@@ -70,6 +73,7 @@ package final class LabStore {
   /// A request is written to disk at once, so that it can be rejected if the write fails. Other inputs are buffered
   /// until `flushJournal` is called.
   package func recordInput(_ input: JournalInput) throws(LabError) {
+    if input.isChange { hasUndoableChange = true }
     try journal.enqueue(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
     if journal.isFull { markJournalIncomplete() }
     if case .request = input { try journal.flush() }
@@ -88,7 +92,8 @@ package final class LabStore {
 
   /// Writes the lab's changed state to the state file. With `synced`, it also survives a power cut.
   package func persist(syncToDisk synced: Bool) throws(LabError) {
-    captureStateForNextWrite()
+    // A caller that waits for the disk, as at the end of a `clock advance`, pays little more for a compact folder.
+    captureStateForNextWrite(compacting: synced && !hasUndoableChange && state.hasMostlyChanges)
     try writePendingState(syncToDisk: synced)
   }
 
@@ -116,6 +121,7 @@ package final class LabStore {
 
   /// An estimate of the memory that the simulation's persistent state uses.
   var stateSize: Int { state.size }
+  var stateFieldBytes: Int { state.fieldBytes }
 
   /// Persists the state after a rewind, and replaces the journal from an offset on. If this throws, the folder is
   /// unchanged.
@@ -145,10 +151,11 @@ package final class LabStore {
     return nil
   }
 
-  private func captureStateForNextWrite() {
+  private func captureStateForNextWrite(compacting: Bool = false) {
     serverState.journalEnd = journal.length
     serverState.work = workBefore + CurrentProcess.threadTime - threadBefore
-    let isWhole = parts.isEmpty && (hasFailed || state.needsCompaction)
+    let isWhole = parts.isEmpty && (compacting || hasFailed || state.needsCompaction)
+    if isWhole { hasUndoableChange = false }
     parts.append(
       PendingWrite(
         isWhole: isWhole, serverState: serverState,

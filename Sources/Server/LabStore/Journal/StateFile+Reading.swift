@@ -46,6 +46,53 @@ extension StateFile {
     if frames.repairedCount > 0 { content.repaired.append(Files.absolutePath(path)) }
     return content
   }
+
+  /// Returns the size of the files, images and logs in the last whole state, without reading its blobs. It is 0 for a
+  /// damaged file, which the next start replaces.
+  static func contentBytes(atPath path: String, bodies: BlobStore) -> Int {
+    guard let bytes = try? Files.read(path),
+      let start = try? LabFolderFormat.contentOffsetAfterValidHeader(in: bytes, fileKind: "disks", path: path)
+    else { return 0 }
+    var frames = ChecksummedRecordCodec(bytes, from: start)
+    guard case .record(let first) = frames.next(), let record = StateFileRecord(first) else { return 0 }
+    var size = 0
+    var digests: Set<[UInt8]> = []
+    for (index, piece) in record.pieces.enumerated() where !isFieldDataChunk(at: index) {
+      if !piece.isBlob {
+        size += piece.stored.count
+      } else if digests.insert(piece.stored).inserted {
+        size += Files.totalSize(of: bodies.blobPath(forDigest: piece.stored))
+      }
+    }
+    return size
+  }
+}
+
+/// A record of a state file, whose blobs have not been read.
+private struct StateFileRecord {
+  struct Piece {
+    var isBlob: Bool = false
+    var code: ErrorCorrectingChecksum = ErrorCorrectingChecksum()
+    /// The blob's digest, or else the piece itself.
+    var stored: [UInt8] = []
+  }
+
+  var serverState: PersistedLabServerState = PersistedLabServerState()
+  var pieces: [Piece] = []
+
+  init?(_ bytes: [UInt8]) {
+    var archive = Archive(reading: bytes)
+    var count = 0
+    archive.field(&serverState)
+    archive.field(&count)
+    while pieces.count < count && archive.isValid {
+      var piece = Piece()
+      archive.field(&piece.isBlob, adding: &piece.code)
+      archive.field(&piece.stored)
+      pieces.append(piece)
+    }
+    if !archive.isValid || !archive.isAtEnd { return nil }
+  }
 }
 
 /// Decodes the records of a state file. Blobs are cached, so a blob that several records refer to is read only once.
@@ -55,26 +102,17 @@ private struct StateFileRecordDecoder {
   var blobs: [[UInt8]: [UInt8]] = [:]
 
   mutating func decode(_ record: [UInt8]) -> (PersistedLabServerState, [[UInt8]])? {
-    var archive = Archive(reading: record)
-    var serverState = PersistedLabServerState()
-    var count = 0
-    archive.field(&serverState)
-    archive.field(&count)
+    guard let record = StateFileRecord(record) else { return nil }
     var pieces: [[UInt8]] = []
-    while pieces.count < count && archive.isValid {
-      var isBlob = false
-      var code = ErrorCorrectingChecksum()
-      var stored = [UInt8]()
-      archive.field(&isBlob, adding: &code)
-      archive.field(&stored)
-      if isBlob, blobs[stored] == nil {
-        blobs[stored] =
-          (try? bodies.get(stored))
-          ?? repairBlobOrMakePlaceholder(digest: stored, repairCode: code, precedingChunks: pieces)
+    for piece in record.pieces {
+      if piece.isBlob, blobs[piece.stored] == nil {
+        blobs[piece.stored] =
+          (try? bodies.get(piece.stored))
+          ?? repairBlobOrMakePlaceholder(digest: piece.stored, repairCode: piece.code, precedingChunks: pieces)
       }
-      pieces.append(isBlob ? blobs[stored] ?? [] : stored)
+      pieces.append(piece.isBlob ? blobs[piece.stored] ?? [] : piece.stored)
     }
-    return archive.isValid && archive.isAtEnd ? (serverState, pieces) : nil
+    return (record.serverState, pieces)
   }
 
   /// Repairs a damaged blob, or creates a placeholder if it cannot be repaired.

@@ -59,6 +59,12 @@ package final class StateFile {
   private var length = 0
   /// The file size, in bytes, at which the state file will next be compacted.
   private var limit = 0
+  /// The size of the last whole state, with its blobs.
+  private var wholeBytes: Int = 0
+  /// The part of the last whole state that is not files, images or logs.
+  private(set) var fieldBytes: Int = 0
+  /// The size of the changes at which the file is compacted, however large the state is.
+  var mostChangeBytes: Int = .max
   private var isDirty = false
   /// The total size of the blobs that the state file refers to.
   private var blobBytes: Int = 0
@@ -95,7 +101,12 @@ package final class StateFile {
   var size: Int { 4 * length + blobBytes }
 
   /// Whether the next write should be the whole state.
-  package var needsCompaction: Bool { file < 0 || length > limit }
+  package var needsCompaction: Bool { file < 0 || length > limit || changeBytes > mostChangeBytes }
+
+  /// Whether the changes take more room than the whole state, even if the file is still small.
+  var hasMostlyChanges: Bool { changeBytes > wholeBytes }
+
+  private var changeBytes: Int { length + blobBytes - wholeBytes }
 
   /// Replaces the file with one that contains the whole state.
   package func writeFullState(
@@ -118,7 +129,9 @@ package final class StateFile {
     file = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
     if file < 0 { throw .system(doing: "write", path, errno) }
     length = bytes.count
-    limit = max(StateFile.leastLimit, 2 * (bytes.count + written))
+    wholeBytes = bytes.count + written
+    fieldBytes = whole.indices.filter(Self.isFieldDataChunk(at:)).reduce(0) { $0 + whole[$1].count }
+    limit = max(StateFile.leastLimit, 2 * wholeBytes)
     isDirty = false
     blobBytes = written
     removedBytes = 0

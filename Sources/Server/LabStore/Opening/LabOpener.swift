@@ -225,7 +225,8 @@ package struct LabOpener {
     serverState: PersistedLabServerState,
     initialStateBlobs startBodies: Set<[UInt8]> = []
   ) -> LabStore {
-    LabStore(world: world, journal: journal, state: state, serverState: serverState, startBodies: startBodies)
+    if plan.isConfined { state.mostChangeBytes = StudentLimits.uncompactedBytes }
+    return LabStore(world: world, journal: journal, state: state, serverState: serverState, startBodies: startBodies)
   }
 }
 

@@ -73,7 +73,7 @@ package final class LabRewinder {
     simulation.timeline = nil
     return LabSnapshot(
       simulation: simulation, journalEnd: store.journal.length, openRequests: openRequests(),
-      size: store.stateSize + served.world.plan.nodes.count * (16 << 10))
+      size: store.stateSize + served.world.plan.nodes.count * (16 << 10), fieldBytes: store.stateFieldBytes)
   }
 
   // MARK: Recording

@@ -12,6 +12,8 @@ package struct LabSnapshot {
   package var openRequests: [RequestID]
   /// The estimated size of the snapshot in bytes. Memory that is shared through copy-on-write is counted in full.
   var size: Int = 0
+  /// The encoded size of the state without files, images and logs.
+  var fieldBytes: Int = 0
 
   package var now: Instant { simulation.now }
   var events: UInt64 { simulation.world.handledEvents }
@@ -23,16 +25,25 @@ struct RewindSnapshotStore {
   /// The snapshots, oldest first. The list is never empty.
   private(set) var all: [LabSnapshot]
 
-  private let capacity: Int
+  private let isInClass: Bool
 
   static let countLimit: Int = 24
   /// A class has many labs in one machine's memory, so their rewinds replay more instead.
   private static let countLimitInClass: Int = 5
   static let byteLimit: Int = 256 << 20
+  /// Snapshots of a large crash loop share almost nothing, and must not use up a student's memory.
+  private static let fieldByteLimitInClass: Int = StudentLimits.memoryBytes / 8
 
   init(first: LabSnapshot, isInClass: Bool = false) {
     all = [first]
-    capacity = isInClass ? Self.countLimitInClass : Self.countLimit
+    self.isInClass = isInClass
+  }
+
+  private var isOverLimit: Bool {
+    if all.reduce(0, { $0 + $1.size }) > Self.byteLimit { return true }
+    if !isInClass { return all.count > Self.countLimit }
+    if all.count > Self.countLimitInClass { return true }
+    return all.reduce(0) { $0 + $1.fieldBytes } > Self.fieldByteLimitInClass
   }
 
   /// Returns whether the next snapshot is due. The interval grows with the node count, as a snapshot's cost does.
@@ -42,7 +53,7 @@ struct RewindSnapshotStore {
 
   mutating func add(_ snapshot: LabSnapshot) {
     all.append(snapshot)
-    while all.count > 2, all.count > capacity || all.reduce(0, { $0 + $1.size }) > Self.byteLimit {
+    while all.count > 2, isOverLimit {
       // Remove the snapshot that leaves the smallest gap relative to its age.
       func relativeGap(aroundSnapshotAt index: Int) -> Double {
         Double(all[index + 1].events - all[index - 1].events) / Double(snapshot.events - all[index - 1].events + 1)
