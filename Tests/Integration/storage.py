@@ -1,6 +1,11 @@
-"""Prints a lab's folder size, resume time and memory at 1x and 10x the content: storage.py BINARY [KIND...]"""
+"""Prints a lab's folder size, resume time and memory: storage.py BINARY [KIND...]
+
+The kinds `requests`, `logs` and `services` compare 1x and 10x the content. The kinds `loop-5s` and `loop-300s` compare
+a day and a week of a crash loop with that restart delay.
+"""
 
 import re
+import statistics
 import sys
 import time
 from pathlib import Path
@@ -55,8 +60,40 @@ def measure(fill, count):
         lab.remove()
 
 
+def sample_day(lab: Lab) -> str:
+    """Lets a day pass. Sizes rise and fall between compactions, so this gives those of its last twelve hours."""
+    lab.verb("clock", "advance", "12h")
+    folders: list[float] = []
+    memories: list[float] = []
+    for _ in range(12):
+        lab.verb("clock", "advance", "1h")
+        folders.append(folder_size(lab))
+        memories.append(memory(lab))
+    return f"{statistics.mean(folders):.2f} MiB ({min(folders):.2f} to {max(folders):.2f}), {max(memories):.0f} MiB"
+
+
+def measure_crash_loop(delay_seconds: int) -> list[str]:
+    lab = Lab(sys.argv[1], "--seed", "1", "--managers", "1", "--workers", "3")
+    try:
+        task = {
+            "ContainerSpec": {"Image": "alpine", "Command": ["sh", "-c", "echo failed; exit 1"]},
+            "RestartPolicy": {"Delay": delay_seconds * 10**9}}
+        assert lab.node().ask("POST", "/services/create", {"Name": "loop", "TaskTemplate": task})[0] == 201
+        lab.verb("clock", "pause")
+        cells = [f"{memory(lab):.0f} MiB", sample_day(lab)]
+        lab.verb("clock", "advance", "120h")
+        return [*cells, sample_day(lab)]
+    finally:
+        lab.remove()
+
+
 print("| Content | Folder, memory | After a kill: `up`, folder, memory | After a second kill |\n|---|---|---|---|")
 for fill, base, unit in [(requests, 20_000, "requests"), (logs, 100_000, "log lines"), (services, 200, "services")]:
     if fill.__name__ in sys.argv[2:] or not sys.argv[2:]:
         for count in [base, 10 * base]:
             print(f"| {count:,} {unit} | {' | '.join(measure(fill, count))} |", flush=True)
+
+print("\n| Restart delay | Memory at the start | After a day: folder, memory | After a week |\n|---|---|---|---|")
+for delay in [5, 300]:
+    if f"loop-{delay}s" in sys.argv[2:] or not sys.argv[2:]:
+        print(f"| {delay} s | {' | '.join(measure_crash_loop(delay))} |", flush=True)

@@ -65,7 +65,6 @@ import World
     // Each service has more than 200 tasks in this time.
     lab.advance(by: .minutes(40))
     for (path, count) in leastCounts(in: &lab) {
-      if count > 50 { print("PROBE", before[path] ?? 0, count, path) }
       // A daemon's journal takes hours to reach its limit.
       if path.hasSuffix(".journal.entries") { continue }
       #expect(count < before[path, default: 0] + 200, "\(path)")
