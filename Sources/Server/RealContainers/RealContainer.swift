@@ -1,3 +1,4 @@
+import Archives
 import Engine
 import EngineTypes
 import SimBase
@@ -19,9 +20,13 @@ import SimBase
   private var isRunning = false
   private var isPaused = false
   private var limits: JSON?
+  /// The read-only binds of the secrets and configs that lie in other mounts.
+  private var secretMounts: [Mount] = []
 
   var node: NodeStateForRealEngine { runtime.nodes[nodeNumber] }
   var name: String { engine.resourceName(for: id.short, onNode: node.name) }
+  /// The volume that holds the sources of `secretMounts`, if there are any.
+  var secretVolumeName: String { name + "-secrets" }
   private var engine: RealEngineClient { runtime.engine }
 
   init(_ plan: RealContainerDesiredState, on node: Int, _ runtime: RealContainerRuntime) {
@@ -62,15 +67,12 @@ import SimBase
 
   /// Starts the sidecar and the container, and returns the stream attached to the container's input and output.
   func start(as processID: RealProcessID) async throws -> DuplexStream {
+    if !plan.files.isEmpty { try await provideSecretsAndConfigs() }
     let realID = try await createIfNeeded()
     if let plugID {
       let plug = NetworkSidecar(try await attachAndStart(plugID), of: self, run: processID)
       self.plug = plug
       try await plug.configureNetwork(plan)
-    }
-    if !plan.files.isEmpty {
-      try await engine.send(
-        EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: plan.secretsAndConfigs))
     }
     let connection = try await attachAndStart(realID)
     isRunning = true
@@ -114,6 +116,48 @@ import SimBase
     }
   }
 
+  // MARK: Secrets and configs
+
+  private func provideSecretsAndConfigs() async throws {
+    let examinedID = try await createIfNeeded()
+    let placement = try await SecretPlacement(of: plan, inContainer: examinedID, on: engine)
+    if !placement.mounted.isEmpty {
+      secretMounts = try await storeInVolume(placement.mounted)
+      // Mounts are fixed at creation. A task's container starts only once, so this one has no work to lose.
+      try await engine.requestJSON(method: "DELETE", target: "/containers/\(examinedID)?v=1")
+      realID = nil
+    }
+    if !placement.copied.isEmpty { try await copy(placement.copied, into: createIfNeeded()) }
+  }
+
+  /// Stores files in a volume, through a container that never runs. Returns a bind of each to its target.
+  private func storeInVolume(_ files: [SecretOrConfigFile]) async throws -> [Mount] {
+    let holderID = try await findOrCreateContainer(named: secretVolumeName) {
+      let image = try await runtime.plugImage.findOrCreateImageID()
+      let mount: JSON = [
+        "Type": "volume", "Source": .string(secretVolumeName), "Target": "/secrets",
+        "VolumeOptions": ["Labels": engine.labels],
+      ]
+      return ["Image": .string(image), "Cmd": ["none"], "HostConfig": ["NetworkMode": "none", "Mounts": [mount]]]
+    }
+    let volume = try await engine.requestJSON(method: "GET", target: "/volumes/" + secretVolumeName)
+    guard let folder = volume["Mountpoint"].string, !folder.isEmpty else {
+      throw RealEngineError("the real engine names no folder for a volume: put secrets and configs outside mounts")
+    }
+    var stored = files
+    for index in stored.indices { stored[index].path = "/secrets/\(index)" }
+    try await copy(stored, into: holderID)
+    return files.enumerated().map { index, file in
+      var mount = Mount(.bind, source: "\(folder)/\(index)", target: file.path)
+      mount.isReadOnly = true
+      return mount
+    }
+  }
+
+  private func copy(_ files: [SecretOrConfigFile], into realID: String) async throws {
+    try await engine.send(EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: TarArchive(of: files)))
+  }
+
   // MARK: Creation
 
   /// Returns the container's ID on the real engine, creating the container if needed.
@@ -154,7 +198,8 @@ import SimBase
       }
       limits = plan.limits
       return plan.containerCreateBody(
-        for: engine, on: node, sidecarID: network, policy: runtime.binds, nodeSocket: nodeSocket)
+        for: engine, on: node, sidecarID: network, policy: runtime.binds, nodeSocket: nodeSocket,
+        secretMounts: secretMounts)
     }
   }
 

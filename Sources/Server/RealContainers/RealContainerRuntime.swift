@@ -222,7 +222,8 @@ public struct NodeStateForRealEngine: Sendable {
       }
     }
     try await engine.remove(containers: strays)
-    for name in Set(try await engine.listLabVolumes()).subtracting(volumeNames) {
+    let volumes = Set(try await engine.listLabVolumes())
+    for name in volumes.subtracting(volumeNames).subtracting(containers.values.map(\.secretVolumeName)) {
       try await engine.requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name)
     }
   }

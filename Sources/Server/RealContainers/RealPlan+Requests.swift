@@ -45,7 +45,7 @@ extension RealContainerDesiredState {
   /// and restart policies, which the simulated node handles.
   func containerCreateBody(
     for engine: RealEngineClient, on node: NodeStateForRealEngine, sidecarID network: String, policy: BindMountPolicy,
-    nodeSocket: String?
+    nodeSocket: String?, secretMounts: [Mount] = []
   )
     -> JSON
   {
@@ -54,7 +54,9 @@ extension RealContainerDesiredState {
     let ulimits: [JSON] = (host.limits ?? []).map {
       ["Name": .string($0.name), "Soft": .int($0.soft), "Hard": .int($0.hard)]
     }
-    let realMounts = container.mounts.map { $0.replacingNodePath(under: policy, nodeSocket: nodeSocket) }
+    // A secret hides a file that is bound at the same target, and the engine takes only one mount there.
+    let visibleMounts = container.mounts.filter { !secretMounts.map(\.target).contains(cleanPath($0.target)) }
+    let realMounts = visibleMounts.map { $0.replacingNodePath(under: policy, nodeSocket: nodeSocket) } + secretMounts
     let memory = realMounts.filter { $0.kind == .tmpfs }.map { JSON.Field($0.target, .string($0.tmpfsOptions)) }
     let mounts = realMounts.filter { $0.kind != .tmpfs }.map { $0.engineAPIMountJSON(for: engine, on: node) }
     let machine: JSON = [
@@ -102,17 +104,18 @@ extension RealContainerDesiredState {
       "OpenStdin": true, "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": machine,
     ]
   }
+}
 
-  /// An archive of the container's secrets and configs at their target paths.
-  var secretsAndConfigs: TarArchive {
-    var archive = TarArchive()
+extension TarArchive {
+  /// Creates an archive of secrets and configs at their paths.
+  init(of files: [SecretOrConfigFile]) {
+    self.init()
     for file in files {
       var item = TarArchive.Item(path: String(file.path.drop { $0 == "/" }), kind: .file(file.bytes), mode: file.mode)
       item.user = file.user
       item.group = file.group
-      archive.add(item)
+      add(item)
     }
-    return archive
   }
 }
 
