@@ -41,7 +41,9 @@ struct RecreateLabCommand: ParsableCommand {
   }
 
   /// Replaces the lab with a new one that has the lesson's required nodes. The dashboard's URL stays the same.
-  static func recreateLab(_ folder: LabFolder, for lesson: Lesson, section: Int? = nil) throws {
+  static func recreateLab(
+    _ folder: LabFolder, for lesson: Lesson, section: Int? = nil, claimsFirstKeptName: Bool = false
+  ) throws {
     try folder.folders.createDirectories()
     let old = try? folder.readConfiguration()
     // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
@@ -53,17 +55,69 @@ struct RecreateLabCommand: ParsableCommand {
     let hadShell = Files.exists(folder.shellPath)
     let givesWay = BuiltInLabs.incidentLevel(of: lesson.path) != nil && !Files.exists(folder.lessonPath)
     if givesWay { try checkCanBeKept(folder) }
-    let failure = try lesson.recreateLab(in: folder, plan: plan, section: section) { keptName in
-      if let keptName {
-        CommandLineIO.writeError(
-          "Your lab is stopped and kept as \(keptName). `\(CommandLineIO.program) up --name \(keptName)` starts it again."
-        )
+    let earlierNames = ReplacedLabs(of: folder).visibleNames
+    var keptName: String?
+    var hasStarted = false
+    do {
+      let failure = try lesson.recreateLab(in: folder, plan: plan, section: section) { name in
+        keptName = name
+        try old?.realEngine?.removeLabResources()
+        if hadShell { try BuiltInProgramSymlinks.createLinks(in: folder) }
+        if let page { try Files.write(page, to: folder.dashboardPath) }
+      } onStart: {
+        hasStarted = true
+        guard let keptName else { return }
+        if claimsFirstKeptName || givesWay { claimFirstName(for: keptName, of: folder) } else { announce(keptName) }
       }
-      try old?.realEngine?.removeLabResources()
-      if hadShell { try BuiltInProgramSymlinks.createLinks(in: folder) }
-      if let page { try Files.write(page, to: folder.dashboardPath) }
+      if let failure { throw LabError.refused(failure) }
+    } catch  where !hasStarted {
+      guard let name = ReplacedLabs(of: folder).visibleNames.first(where: { !earlierNames.contains($0) }) else {
+        throw error
+      }
+      if !tryUndoReplacement(of: folder, keptAs: name, dashboard: page, after: error) { announce(name) }
+      throw error
     }
-    if let failure { throw LabError.refused(failure) }
+  }
+
+  private static func announce(_ keptName: String) {
+    CommandLineIO.writeError(
+      "Your lab is stopped and kept as \(keptName). `\(CommandLineIO.program) up --name \(keptName)` starts it again.")
+  }
+
+  private static func claimFirstName(for keptName: String, of folder: LabFolder) {
+    let replaced = ReplacedLabs(of: folder)
+    do {
+      let name = try replaced.claimFirstName(forLabKeptAs: keptName)
+      announce(name)
+      if name != keptName { CommandLineIO.writeError("The older lab of that name is now \(keptName).") }
+    } catch {
+      CommandLineIO.writeError("warning: \(error)")
+      announce(replaced.visibleNames.first ?? keptName)
+    }
+  }
+
+  /// Puts the old lab back after the new one has failed to start. Returns whether it is back.
+  private static func tryUndoReplacement(
+    of folder: LabFolder, keptAs name: String, dashboard: [UInt8]?, after failure: any Error
+  ) -> Bool {
+    switch failure {
+    // The new lab goes on starting, or a `down` is at work that would delete the old one too.
+    case LabError.interrupted, LabError.endedWhileStarting: return false
+    default: break
+    }
+    var isBack = false
+    do {
+      // A server reports its failure before it exits.
+      try folder.waitUntilStarted()
+      folder.waitUntilStopped()
+      isBack = try ReplacedLabs(of: folder).tryUndoReplacement(keptAs: name)
+      guard isBack else { return false }
+      CommandLineIO.writeError(
+        "Your lab is stopped, and was not replaced. `\(CommandLineIO.program) up --name \(folder.name)` starts it again."
+      )
+      if let dashboard { try Files.write(dashboard, to: folder.dashboardPath) }
+    } catch { CommandLineIO.writeError("warning: \(error)") }
+    return isBack
   }
 
   /// Throws if the lab has real containers, which its engine knows by the lab's name.

@@ -70,13 +70,14 @@ package struct Lesson: Equatable, Sendable {
   }
 
   /// Creates a new lab for this lesson, and runs the set-up. An existing lab moves among the `ReplacedLabs`, and
-  /// `prepare` runs after that, with the name under which `ls` shows it.
+  /// `prepare` runs after that, with the name under which `ls` shows it. `onStart` runs before the set-up.
   ///
   /// With a 1-based `section`, the lesson runs up to that section, and the student's responses are kept. Returns a
   /// message if the lab runs, but one of the lesson's commands has failed.
   @discardableResult
   package func recreateLab(
-    in folder: LabFolder, plan: LabConfiguration, section: Int? = nil, prepare: (_ keptName: String?) throws -> Void
+    in folder: LabFolder, plan: LabConfiguration, section: Int? = nil, prepare: (_ keptName: String?) throws -> Void,
+    onStart: () -> Void = {}
   ) throws -> String? {
     if let section { _ = try self.section(numbered: section) }
     let responses = section == nil ? LessonResponses() : LessonResponses(to: self, in: folder)
@@ -87,6 +88,7 @@ package struct Lesson: Equatable, Sendable {
       try prepare(keptName)
       try ServerLauncher(folder).launch(holding: hold, onProgress: { _ in }, onNotice: CurrentProcess.log)
     }
+    onStart()
     guard hasSetup || section != nil else { return nil }
     // The caller may be a class's server, which must not run a lesson's commands in its own process.
     let arguments = ["prepare", "--name", folder.name] + (section.map { [String($0)] } ?? [])
