@@ -36,6 +36,33 @@ import Testing
     #expect(throws: LabError.self) { try ImportedTutorial(markdown, nodes: ["a", "a"]) }
   }
 
+  @Test(
+    "a text that begins without a swarm gets guessed machines only if its steps need them",
+    arguments: [
+      ("docker info", "node1"), ("docker swarm init; docker node ls", "node1"),
+      ("docker swarm init; docker node inspect node1", "node1"),
+      ("docker swarm init; docker node inspect manager1", "manager1"),
+      ("docker swarm init; docker node promote worker1", "manager1, worker1"),
+      ("docker swarm init; docker swarm join --token <token> <ip>:2377", "node1, node2, node3"),
+      ("docker swarm init; docker service create -q --constraint node.role==worker nginx", "node1, node2, node3"),
+    ])
+  func guessedMachines(commands: String, nodes: String) throws {
+    let markdown = """
+      ```console
+      $ docker service ls
+      Error response from daemon: This node is not a swarm manager. Use "docker swarm init" or "docker swarm join"
+      $ \(commands.replacing("; ", with: "\n$ "))
+      ```
+      """
+    let result = try ImportedTutorial(markdown)
+    #expect(result.passes && result.text.includes("nodes: [\(nodes)]"), "\(result.text)")
+  }
+
+  @Test("an error that the text does not show adds no machine") func unshownErrorOnOneNode() throws {
+    let result = try ImportedTutorial("```sh\ndocker node ls\ndocker swarm init\ndocker node ls\n```\n")
+    #expect(result.lesson.unfinishedStepCount == 1 && result.text.includes("nodes: [node1]"), "\(result.text)")
+  }
+
   @Test("commands run wherever a list or a prompt has them, and a port that is used again is freed")
   func listsAndPorts() throws {
     let markdown = """
@@ -51,7 +78,7 @@ import Testing
       - `docker service ls --format '{{.Name}} is left'`
       """
     let result = try ImportedTutorial(markdown)
-    #expect(result.passes && result.text.includes("nodes: [manager1, node1]"), "\(result.text)")
+    #expect(result.passes && result.text.includes("nodes: [node1]"), "\(result.text)")
     #expect(result.text.includes("\nsecond is left") && !result.text.includes("first is left"))
   }
 

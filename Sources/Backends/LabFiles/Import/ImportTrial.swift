@@ -84,6 +84,7 @@ struct ImportTrial {
       }
       guard let script = Self.nonBlockingForm(of: command.script) else { return "it does not end by itself" }
       command.script = script
+      command.isMadeToEnd = true
       lesson.addNotice("this command does not end by itself, so it is now \(command.summary)", at: command.origin)
       return nil
     }

@@ -10,7 +10,23 @@ extension ImportedLesson {
 
   /// Runs the lesson on simulated clusters, and returns its lab file with the output of each command. Returns nil if
   /// no command is left to run.
+  ///
+  /// A tutorial gets the machines that are only guessed if it works better with them than on one node.
   package mutating func recordLabFile(named file: String, makeBackend: BackendFactory) throws -> String? {
+    guard var single = readForOneNode?() else { return try record(named: file, makeBackend: makeBackend) }
+    let singleText = try single.record(named: file, makeBackend: makeBackend)
+    if singleText == nil || single.faultyStepCount > 0 {
+      let text = try record(named: file, makeBackend: makeBackend)
+      if singleText == nil || faultyStepCount < single.faultyStepCount { return text }
+    }
+    self = single
+    return singleText
+  }
+
+  /// How many steps fail, are left out, or do not end by themselves.
+  private var faultyStepCount: Int { unfinishedStepCount + commands.count { $0.isLeftOut || $0.isMadeToEnd } }
+
+  private mutating func record(named file: String, makeBackend: BackendFactory) throws -> String? {
     func makeRunner(_ document: LabDocument) throws -> LabRunner {
       LabRunner(document, file: file, on: try makeBackend(document, Self.seed))
     }

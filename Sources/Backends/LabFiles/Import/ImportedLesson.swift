@@ -22,6 +22,11 @@ package struct ImportedLesson {
   var nodeCount = 1
   /// The names of the first nodes, if the source has its own.
   var nodeNames: [String] = []
+  /// The tutorial's one machine, if any others are only guessed.
+  var onlyCertainNode: String?
+  var mayAssumeSwarm: Bool = true
+  /// Reads the tutorial again without its guessed machines; nil if it has none.
+  private(set) var readForOneNode: (() -> ImportedLesson)?
   /// The source, if it is an ordinary tutorial. An error is expected only if this shows it.
   var tutorialText: String?
   /// How many commands fail with an error that the tutorial does not show. `lab run` fails at each.
@@ -51,7 +56,16 @@ package struct ImportedLesson {
     if Files.isFolder(path) || path.lowercased().hasSuffix(".json") {
       try ScenarioReader(path: path).read(into: &lesson)
     } else {
-      try PostReader(path: path).read(into: &lesson, nodeNames: nodeNames)
+      let reader = try PostReader(path: path)
+      reader.read(into: &lesson, nodeNames: nodeNames)
+      if lesson.nodeCount > 1, let name = lesson.onlyCertainNode {
+        lesson.readForOneNode = {
+          var single = ImportedLesson(pictureFolder: pictureFolder)
+          single.mayAssumeSwarm = false
+          reader.read(into: &single, nodeNames: [name])
+          return single
+        }
+      }
     }
     if !nodeNames.isEmpty, lesson.tutorialText == nil {
       throw .refused("\(path) names its own terminals, so leave out --nodes.")
@@ -154,6 +168,8 @@ struct ImportedCommand: Equatable {
   var isOnLaptop = false
   /// Whether a lab cannot run the command. If students were to see it, it stays as text.
   var isLeftOut = false
+  /// Whether the command did not end by itself, and now has a form that does.
+  var isMadeToEnd: Bool = false
   /// Whether the clock advances after the command, in place of the time that a student takes to read on.
   var isFollowedByWait = false
   /// A command that runs first, to remove what an earlier variant of this command has created.

@@ -20,7 +20,8 @@ extension PageConverter {
     if takesInlineCommands { entries += page.lines.flatMap { TutorialTranscript(Self.inlineCommands(in: $0)).entries } }
     let found = TutorialMachines(given: nodeNames, page: Array(page.lines), entries: entries)
     machines = found
-    formsSwarm = entries.contains { $0.script.includes("docker swarm init") && !$0.script.includes("--help") }
+    formsSwarm = entries.contains(where: \.formsSwarm)
+    lesson.onlyCertainNode = found.onlyCertainName
     lesson.nodeNames = found.names
     lesson.nodeCount = found.names.count
     lesson.tutorialText = page.lines.joined(separator: "\n")
@@ -197,7 +198,7 @@ extension PageConverter {
   }
 
   private mutating func formSwarmInSetup(origin: String) {
-    if formsSwarm { return }
+    if formsSwarm || !lesson.mayAssumeSwarm { return }
     lesson.addNotice("the text assumes a swarm, so the set-up forms one", at: origin)
     lesson.addCommand("docker swarm init", node: 1, role: .setup, origin: origin)
     machines?.manager = 1

@@ -11,6 +11,8 @@ struct TutorialMachines {
   var members: Set<Int> = []
   /// Whether the last `join-token` asked for a manager's.
   var hasManagerToken: Bool = false
+  /// The machine on which the text begins without a swarm, if the others are only guessed.
+  private(set) var onlyCertainName: String?
   /// The machines that the text shows as managers in `docker node ls`.
   private var listedManagers: Set<String> = []
   /// The addresses to which the reader logs in, in the order of the machines.
@@ -32,6 +34,10 @@ struct TutorialMachines {
     let joinCount = scripts.count { $0.hasPrefix("docker swarm join ") }
     let needsSwarm = scripts.first { Self.needsManager($0) || $0.hasPrefix("docker swarm init") }.map(Self.needsManager)
     let mentioned = scripts.compactMap(Self.mentionedNode).filter(Self.isValidName)
+    let showsSeveral = joinCount > 0 || Set(found).count > 1 || loginAddresses.count > 1
+    if given.isEmpty, !showsSeveral, Self.beginsWithoutSwarm(entries) {
+      onlyCertainName = found.first(where: Self.isValidName) ?? mentioned.first(where: Self.isNamedAsManager) ?? "node1"
+    }
     if found.isEmpty, !mentioned.isEmpty { found = [mentioned.first(where: Self.isNamedAsManager) ?? "manager1"] }
     for name in given.isEmpty ? found + mentioned : given where Self.isValidName(name) && !names.contains(name) {
       if names.count < ImportedLesson.maximumNodeCount { names.append(name) }
@@ -90,6 +96,13 @@ struct TutorialMachines {
       return (operands.last?.1 ?? words.last).map(String.init)
     }
     return script.firstMatch(of: /^multipass launch .*(?:-n|--name)[ =](\S+)/).map { String($0.1) }
+  }
+
+  /// Returns whether the text forms its swarm, or shows the error for a missing one.
+  private static func beginsWithoutSwarm(_ entries: [TutorialTranscript.Entry]) -> Bool {
+    if entries.contains(where: \.formsSwarm) { return true }
+    let first = entries.first { needsManager(removingSudo(from: $0.script)) }
+    return first?.output.contains { $0.includes("not a swarm manager") } == true
   }
 
   /// Returns the addresses in `ssh` commands, and the placeholders for them. That of the swarm's first manager leads.

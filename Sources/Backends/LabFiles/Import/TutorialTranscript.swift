@@ -11,6 +11,8 @@ struct TutorialTranscript {
     var host: String?
     var script: String
     var output: [String] = []
+
+    var formsSwarm: Bool { script.includes("docker swarm init") && !script.includes("--help") }
   }
 
   private(set) var entries: [Entry] = []
