@@ -3,7 +3,7 @@
 .NOTPARALLEL:
 .PHONY: help setup check quick build install uninstall dist test test-slow test-integration test-release test-all fmt lint lint-scripts \
   macos labs incidents verdicts released real backend browser screenshots walk kills clients registry packages chaos fuzz replay golden \
-  bench bench-build bench-storage bench-rewind bench-class history proto docs compatibility record-release valgrind swiftbuild
+  bench bench-build bench-storage bench-rewind bench-class bench-markdown history proto docs compatibility record-release valgrind swiftbuild
 SWIFT_SOURCES := Sources Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 QUICK := .build/quick/debug/swarmlab
@@ -145,6 +145,9 @@ bench: build  ## print the figures for docs/internals/benchmarks.md; ARGS=simula
 
 bench-build:  ## time the first build, `make test` and `make build` in fresh clones
 	@bash scripts/bench-build
+
+bench-markdown: quick  ## time the import and the reading of large Markdown files, at 100 and 800 kB
+	@for size in 100 800; do python3 -B Tests/Integration/markdown_cost.py $(QUICK) $$size; done
 
 bench-storage: build  ## measure folder size, memory and resume time at 1x and 10x
 	@python3 -B Tests/Integration/storage.py $(OPTIMISED)

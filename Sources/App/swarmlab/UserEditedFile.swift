@@ -13,9 +13,11 @@ struct UserEditedFile {
   let path: String
 
   /// Reads the text, whatever its encoding and line endings.
-  func read() throws -> DecodedTextFile {
+  func read() throws -> DecodedTextFile { DecodedTextFile(try readBytes()) }
+
+  func readBytes() throws -> [UInt8] {
     let builtIn = BuiltInLabs.builtInFileName(forMissingPath: path).map(BuiltInLabs.contents)
-    return DecodedTextFile(try builtIn ?? Files.read(path, as: .text))
+    return try builtIn ?? Files.read(path, as: .text)
   }
 
   /// Reads the text of a YAML file, which must be in a Unicode encoding, as docker also requires.

@@ -23,8 +23,10 @@ package struct ConfinedFolder {
 
   /// Reads a text file of at most 1 MiB, in any encoding that a lab file may have.
   func readText(_ relativePath: String) throws(LessonFileError) -> DecodedTextFile {
-    let file = DecodedTextFile(try read(relativePath, maximumMiB: 1))
-    if file.text.utf8.contains(0) { throw .notText }
+    let bytes = try read(relativePath, maximumMiB: 1)
+    if bytes.hasMoreLines(than: PageLimits.lineCount) { throw .tooManyLines }
+    let file = DecodedTextFile(bytes)
+    if file.text.includes("\0") { throw .notText }
     return file
   }
 
@@ -67,6 +69,7 @@ package enum LessonFileError: Error, Equatable, CustomStringConvertible {
   case notAFile
   case unreadable
   case tooLarge(maximumMiB: Int)
+  case tooManyLines
   case notText
   case notAPicture
 
@@ -78,6 +81,7 @@ package enum LessonFileError: Error, Equatable, CustomStringConvertible {
     case .notAFile: "it is not a regular file"
     case .unreadable: "it cannot be read; check its permissions"
     case .tooLarge(let maximumMiB): "it is larger than \(maximumMiB) MiB"
+    case .tooManyLines: "it has more than \(PageLimits.lineCount) lines"
     case .notText: "it is not a text file"
     case .notAPicture: "it is not a PNG, JPEG, GIF, WebP or SVG file"
     }

@@ -1,6 +1,5 @@
 import ClusterControl
 import OSSupport
-import Shell
 import SimBase
 
 /// Parses a lab file's Markdown: front matter, headings and fenced code blocks.
@@ -16,6 +15,7 @@ struct LabParser {
   private var at = 0
   /// The blocks that are text because of what follows them: the reason, by the line of the opening fence.
   private let textBlocks: [Int: String]
+  private var questionNames: Set<String> = []
   private var setupLines: [Int] = []
   private var invalidBlockLines: [Int] = []
 
@@ -30,7 +30,7 @@ struct LabParser {
   }
 
   private init(_ text: DecodedTextFile, textBlocks: [Int: String]) {
-    lines = text.lines.map(\.text)
+    lines = text.lines.map { $0.text }
     document = LabDocument(title: "", nodes: .bare([]), items: [], source: text)
     self.textBlocks = textBlocks
   }
@@ -55,8 +55,10 @@ struct LabParser {
       at += 1
       if !isSetting { document.prose.append(at) }
     }
-    let markdownLines = (document.prose + document.questionAndHintLines).sorted()
-    document.markdownReader = MarkdownReader(linksDefinedIn: markdownLines.map { lines[$0 - 1] })
+    if lines.contains(where: { MarkdownReader.linkDefinition(in: $0) != nil }) {
+      let markdownLines = (document.prose + document.questionAndHintLines).sorted()
+      document.markdownReader = MarkdownReader(linksDefinedIn: markdownLines.map { lines[$0 - 1] })
+    }
     try validateCheckNames()
   }
 
@@ -77,10 +79,10 @@ struct LabParser {
 
   /// Verifies that check names are unique, and that every solution names an existing check.
   private func validateCheckNames() throws(LabFileError) {
-    var names: [String] = []
+    var names: Set<String> = []
     for check in document.checks {
       if names.contains(check.name) { throw LabFileError(line: check.line, "there are two checks named \(check.name)") }
-      names.append(check.name)
+      names.insert(check.name)
     }
     for item in document.items {
       switch item {
@@ -166,7 +168,7 @@ struct LabParser {
     let name = fence.argument.isEmpty ? defaultQuestionName : fence.argument
     if hasQuestion(named: name) { throw LabFileError(line: line, "there are two questions named \(name)") }
     let kind: LabQuestion.Kind = fence.kind == "quiz" ? .quiz : .prediction
-    document.questions.append(try LabQuestion(parsing: Array(lines[range]), kind: kind, name: name, line: line))
+    addQuestion(try LabQuestion(parsing: Array(lines[range]), kind: kind, name: name, line: line))
   }
 
   /// Returns what a `hint`, `quiz` or `setup` block lacks to be more than text.
@@ -199,7 +201,12 @@ struct LabParser {
     }
   }
 
-  private func hasQuestion(named name: String) -> Bool { document.questions.contains { $0.name == name } }
+  private func hasQuestion(named name: String) -> Bool { questionNames.contains(name) }
+
+  private mutating func addQuestion(_ question: LabQuestion) {
+    questionNames.insert(question.name)
+    document.questions.append(question)
+  }
 
   private var defaultQuestionName: String { "question-\(document.questions.count + 1)" }
 
@@ -208,13 +215,13 @@ struct LabParser {
     func endsParagraph(_ line: String) -> Bool {
       line.trimmed().isEmpty || ["#", "```", "- ", "* ", "1. ", "|", ">", "<"].contains(where: line.hasPrefix)
     }
-    guard let label = LabQuestion.predictionLabels.first(where: lines[at].hasPrefix),
+    guard lines[at].hasPrefix("**"), let label = LabQuestion.predictionLabels.first(where: lines[at].hasPrefix),
       document.prose.last != at || endsParagraph(lines[at - 1])
     else { return false }
     let paragraph = lines[at...].prefix { !endsParagraph($0) }
     let text = ([lines[at].dropFirst(label.count).trimmed()] + paragraph.dropFirst()).joinedWithoutOuterBlankLines
     if text.isEmpty || hasQuestion(named: defaultQuestionName) { return false }
-    document.questions.append(LabQuestion(line: at + 1, kind: .prediction, name: defaultQuestionName, text: text))
+    addQuestion(LabQuestion(line: at + 1, kind: .prediction, name: defaultQuestionName, text: text))
     document.questionAndHintLines += paragraph.indices.map { $0 + 1 }
     at = paragraph.endIndex
     return true
@@ -240,12 +247,9 @@ struct LabParser {
         continue
       }
       let first = index
-      var script = prompt.command
-      index += 1
-      while index < range.upperBound, !ShellLanguage.isComplete(script) {
-        script += "\n" + ShellPromptLine.removingContinuationPrompt(lines[index])
-        index += 1
-      }
+      var rest = lines[index + 1..<range.upperBound]
+      let script = ContinuedCommand.read(prompt.command, from: &rest, hasPrompts: true)
+      index = rest.startIndex
       let output = index
       while index < range.upperBound, ShellPromptLine(lines[index], knownPrompts: prompts) == nil { index += 1 }
       let remark = ShellPromptLine.trailingComment(script)
@@ -262,6 +266,14 @@ struct LabParser {
 extension LabDocument {
   /// Parses a lab file's Markdown.
   public init(_ text: DecodedTextFile) throws(LabFileError) { self = try LabParser.parse(text) }
+
+  private static let maximumLineCount: Int = 1_000_000
+
+  /// Decodes a lab file that a user has named, unless it has too many lines.
+  package static func decode(_ bytes: [UInt8]) throws(LabFileError) -> DecodedTextFile {
+    guard bytes.hasMoreLines(than: maximumLineCount) else { return DecodedTextFile(bytes) }
+    throw LabFileError(line: maximumLineCount + 1, "a lab file can have \(maximumLineCount) lines: split it")
+  }
 
   /// Parses a lab's Markdown from a string.
   public init(_ text: String) throws(LabFileError) { try self.init(DecodedTextFile(Array(text.utf8))) }

@@ -130,8 +130,9 @@ extension LabDocument {
   /// A step that passed keeps its lines, which preserves `...` wildcards, ages and the author's IDs.
   public func sourceReplacingExpectedOutput(with steps: [LabCommandResult]) throws(LabFileError) -> DecodedTextFile {
     var text = source
+    let stepsByLine = Dictionary(steps.map { ($0.line, $0) }) { first, _ in first }
     for command in commands.reversed() {
-      guard let step = steps.first(where: { $0.line == command.line }), step.needsBlessing else { continue }
+      guard let step = stepsByLine[command.line], step.needsBlessing else { continue }
       let range = command.expectedLines.lowerBound - 1..<command.expectedLines.upperBound - 1
       if !text.tryReplaceLines(range, with: RecordedOutput.lines(for: step.actual)) {
         throw LabFileError(

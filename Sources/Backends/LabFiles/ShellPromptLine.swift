@@ -13,6 +13,7 @@ struct ShellPromptLine: Equatable {
       self.init(machine: machine, command: line.dropFirst(prefix.count).trimmed())
       return
     }
+    guard line.hasAny(of: "$#>") || line.includes("➜") else { return nil }
     if let inner = ShellPromptLine.parseBracketedPrompt(line) ?? ShellPromptLine.parseUserAtHostPrompt(line)
       ?? ShellPromptLine.parseArrowPrompt(line) ?? ShellPromptLine.parseShortPrompt(line)
     {
@@ -63,10 +64,10 @@ struct ShellPromptLine: Equatable {
     return ShellPromptLine(machine: .laptop, command: isDirectory ? fields.dropFirst().joined(separator: " ") : rest)
   }
 
-  static func isKnownCommand(_ name: String) -> Bool {
-    ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"].contains(name)
-      || ShellLanguage.ownCommands.contains(name)
-  }
+  private static let knownCommands: Set<String> = Set(
+    ["docker", "docker-machine", "docker-compose", "curl", "swarmlab", "git", "go", "ssh"] + ShellLanguage.ownCommands)
+
+  static func isKnownCommand(_ name: String) -> Bool { knownCommands.contains(name) }
 
   /// Parses the short prompts `$ docker ps`, `$docker ps` and `> docker ps`.
   private static func parseShortPrompt(_ line: String) -> ShellPromptLine? {
@@ -84,6 +85,7 @@ struct ShellPromptLine: Equatable {
 
   /// Removes the shell's continuation prompt, such as `> ` or `dquote> `, from a later line of a command.
   static func removingContinuationPrompt(_ line: String) -> String {
+    guard line.hasAny(of: ">") else { return line }
     let mark = line.prefix { $0.isLowercase }
     let rest = line.dropFirst(mark.count)
     let isMark =
@@ -98,7 +100,8 @@ struct ShellPromptLine: Equatable {
 
   /// Returns the text of the shell comment at the end of a command, or "" if there is none.
   static func trailingComment(_ script: String) -> String {
-    guard let last = script.split(separator: "\n").last, let mark = last.lastIndex(of: "#"), mark > last.startIndex,
+    guard script.includes("#"), let last = script.split(separator: "\n").last, let mark = last.lastIndex(of: "#"),
+      mark > last.startIndex,
       last[last.index(before: mark)] == " "
     else { return "" }
     return last[last.index(after: mark)...].trimmed()

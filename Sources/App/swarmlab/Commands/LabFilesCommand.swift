@@ -232,7 +232,9 @@ enum LabFileLoader {
     let importAdvice =
       "It looks like a lesson in another format: `\(CommandLineIO.program) lab import \(file)` converts it."
     if Files.exists(file + "/index.json") { throw LabError.refused("\(file) is a folder.\n\(importAdvice)") }
-    let text = try UserEditedFile(path: file).read()
+    let bytes = try UserEditedFile(path: file).readBytes()
+    let text: DecodedTextFile
+    do throws(LabFileError) { text = try LabDocument.decode(bytes) } catch { throw error.labError(inFile: file) }
     var advice: String { ImportedLesson.recognizes(text) ? "\n" + importAdvice : "" }
     let document: LabDocument
     do throws(LabFileError) {

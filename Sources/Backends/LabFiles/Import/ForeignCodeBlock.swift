@@ -15,7 +15,7 @@ struct CodeAction {
 
   /// Returns whether a line marks code as a command.
   static func isMarked(_ line: String) -> Bool {
-    ["`{{exec", "`{{ exec", "`{{copy", "```.term"].contains(where: line.includes)
+    line.hasAny(of: "`") && ["`{{exec", "`{{ exec", "`{{copy", "```.term"].contains(where: line.includes)
   }
 
   var executes: Bool { words.first == "exec" || words.first == "execute" }
@@ -37,11 +37,13 @@ struct ForeignCodeBlock {
   var isClosed = false
 
   /// What may stand before a fence on its line.
-  static var listMarker: Regex<Substring> { /\s*(?:[-*+]|\d+[.)]) +/ }
+  nonisolated(unsafe) static let listMarker: Regex<Substring> = /\s*(?:[-*+]|\d+[.)]) +/
 
   /// Parses the block at the beginning of `rest`, and removes it from there.
   init?(consuming rest: inout ArraySlice<String>) {
-    guard let first = rest.first else { return nil }
+    guard let first = rest.first, first.hasAny(of: "`~"), first.includes("```") || first.includes("~~~") else {
+      return nil
+    }
     let lead = first.prefixMatch(of: Self.listMarker)?.0 ?? first.prefix(while: \.isWhitespace)
     let indentation = lead.count
     let opening = first.dropFirst(indentation).trimmed()
@@ -62,6 +64,10 @@ struct ForeignCodeBlock {
     }
     rest.removeFirst()
     while !isClosed, let line = rest.popFirst() {
+      if indentation == 0, !line.hasAny(of: marks) {
+        lines.append(line)
+        continue
+      }
       let code = line.dropFirst(line.prefix(indentation).prefix(while: \.isWhitespace).count)
       isClosed = tryClose(at: code, marks: marks)
       if !isClosed { lines.append(String(code)) }
@@ -70,10 +76,14 @@ struct ForeignCodeBlock {
 
   /// Parses commands that are marked as code only by their indentation, and removes them from `rest`.
   init?(consumingIndented rest: inout ArraySlice<String>) {
-    let indented = rest.prefix { $0.hasPrefix("    ") || $0.hasPrefix("\t") }.prefix { !$0.trimmed().hasPrefix("```") }
-    guard let margin = indented.first?.prefix(while: \.isWhitespace) else { return nil }
+    func isCode(_ line: String) -> Bool {
+      (line.hasPrefix("    ") || line.hasPrefix("\t")) && !line.trimmed().hasPrefix("```")
+    }
+    guard let first = rest.first, isCode(first) else { return nil }
+    let margin = first.prefix(while: \.isWhitespace)
+    guard TutorialTranscript([String(first[margin.endIndex...])]).beginsWithCommand else { return nil }
+    let indented = rest.prefix(while: isCode)
     lines = indented.map { String($0.trimmingPrefix(margin)) }
-    guard TutorialTranscript.holdsCommands(Array(lines.prefix(1))) else { return nil }
     language = ""
     isClosed = true
     rest.removeFirst(indented.count)

@@ -26,7 +26,7 @@ struct ImportTrial {
     self.runner = runner
   }
 
-  private var isTutorial: Bool { lesson.tutorialText != nil }
+  private var isTutorial: Bool { lesson.tutorial != nil }
 
   mutating func run() {
     let blocks = lesson.blocks

@@ -33,7 +33,7 @@ extension ImportedLesson {
     try runTrials(makeRunner: makeRunner)
     let draft = try LabDocument(labFileText)
     if draft.commands.isEmpty { return nil }
-    if tutorialText != nil, draft.commands.allSatisfy(\.isSetup) { return nil }
+    if tutorial != nil, draft.commands.allSatisfy(\.isSetup) { return nil }
     let report = try makeRunner(draft).runToEnd()
     try report.requireSuccessfulSetup()
     var text = try draft.sourceReplacingExpectedOutput(with: markingUnshownErrors(in: report.steps))
@@ -45,7 +45,7 @@ extension ImportedLesson {
 
   /// Replaces each error that an ordinary tutorial does not show by a line that no run prints, so that the lesson fails.
   private mutating func markingUnshownErrors(in steps: [LabCommandResult]) -> [LabCommandResult] {
-    if tutorialText == nil { return steps }
+    if tutorial == nil { return steps }
     var marked = steps
     for (index, step) in steps.enumerated() where !step.isSetup {
       let isUnshownError = step.hasFailed && !showsError(in: step.actual, of: step.script)
@@ -58,9 +58,10 @@ extension ImportedLesson {
 
   /// Returns whether the tutorial shows the error in a command's output.
   func showsError(in output: [String], of script: String) -> Bool {
-    guard let source = tutorialText?.split(whereSeparator: \.isWhitespace).joined(separator: " ") else { return false }
+    guard let source = tutorial?.words else { return false }
     // The rest of the output is progress or help, which the tutorial may show for a command that works.
-    let lines = output.filter { !$0.contains(/^\s*$|^\[exit \d+\]$|^(?:Usage:|Run '|See ')/) }
+    let filler = /^\s*$|^\[exit \d+\]$|^(?:Usage:|Run '|See ')/
+    let lines = output.filter { !$0.contains(filler) }
     let errors = lines.filter { $0.lowercased().includes("error") } + lines.suffix(1)
     // The names and IDs in a message differ from the author's, so its last clause of several words counts.
     let reasons = errors.compactMap { $0.split(separator: ": ").last { $0.contains(" ") }?.prefix(30) }
@@ -113,7 +114,9 @@ extension ImportedLesson {
 extension LabCommandResult {
   /// The first error of Docker, curl or the shell. A pipeline or a loop can print one, and still end with status 0.
   var printedError: String? {
-    actual.first { $0.contains(/^(?:Error response from daemon|Error|docker|sh): |^curl: \(\d+\)/) }
+    actual.first {
+      $0.includes(": ") && $0.contains(/^(?:Error response from daemon|Error|docker|sh): |^curl: \(\d+\)/)
+    }
   }
 
   fileprivate var hasFailed: Bool { status != 0 || printedError != nil }

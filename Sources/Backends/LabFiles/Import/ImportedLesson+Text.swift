@@ -16,7 +16,7 @@ extension ImportedLesson {
     parts += codeBlock(for: .setup, info: "setup")
     // A tutorial's set-up commands arise between its visible ones, and must not divide their block.
     var rest = blocks.filter {
-      if case .command(let command) = $0 { command.role != .setup || tutorialText == nil } else { true }
+      if case .command(let command) = $0 { command.role != .setup || tutorial == nil } else { true }
     }[...]
     while let block = rest.popFirst() {
       switch block {

@@ -28,13 +28,15 @@ package struct ImportedLesson {
   /// Reads the tutorial again without its guessed machines; nil if it has none.
   private(set) var readForOneNode: (() -> ImportedLesson)?
   /// The source, if it is an ordinary tutorial. An error is expected only if this shows it.
-  var tutorialText: String?
+  var tutorial: TutorialIndex?
   /// How many commands fail with an error that the tutorial does not show. `lab run` fails at each.
   package internal(set) var unfinishedStepCount: Int = 0
   /// The commands of a tutorial that succeed, but leave a service without a running task.
   var scriptsWithFailingTasks: Set<String> = []
   var blocks: [Block] = []
   private var addedCommandCount = 0
+  /// What the source has too much of. The lesson is then refused, so its reader can stop.
+  var excess: String?
   /// The folder, relative to the lab file, in which the text expects its pictures.
   let pictureFolder: String
   /// The contents of each picture, by its path relative to the lab file.
@@ -67,19 +69,17 @@ package struct ImportedLesson {
         }
       }
     }
-    if !nodeNames.isEmpty, lesson.tutorialText == nil {
+    if let excess = lesson.excess { throw .refused("\(path) has \(excess). Import it in parts.") }
+    if !nodeNames.isEmpty, lesson.tutorial == nil {
       throw .refused("\(path) names its own terminals, so leave out --nodes.")
     }
-    if lesson.hasTooManyCommands {
-      throw .refused("\(path) has more than \(maximumCommandCount) commands. Import it in parts.")
-    }
-    if lesson.tutorialText == nil { lesson.addMissingJoins() }
+    if lesson.tutorial == nil { lesson.addMissingJoins() }
     return lesson
   }
 
   /// Returns whether a text has the marks of a format that `lab import` reads.
   package static func recognizes(_ text: DecodedTextFile) -> Bool {
-    let lines = text.lines.map { $0.text.trimmed() }
+    let lines = text.lines.prefix(PageLimits.proseLineCount).map { $0.text.trimmed() }
     if lines.first?.hasPrefix("{") == true { return text.text.includes("\"details\"") }
     if lines.first == "---", lines.contains(where: { $0.hasPrefix("layout:") }) { return true }
     let kinds = lines.compactMap { CodeFence($0)?.kind }
@@ -94,8 +94,9 @@ package struct ImportedLesson {
 
   var commands: [ImportedCommand] { blocks.compactMap { if case .command(let command) = $0 { command } else { nil } } }
 
-  /// Whether the lesson will be refused, so that its reader can stop.
-  var hasTooManyCommands: Bool { addedCommandCount > Self.maximumCommandCount }
+  mutating func checkCommandCount(_ count: Int) {
+    if count > Self.maximumCommandCount { excess = "more than \(Self.maximumCommandCount) commands" }
+  }
 
   func nodeName(_ number: Int) -> String {
     nodeNames.indices.contains(number - 1) ? nodeNames[number - 1] : nodeNamePrefix + String(number)
@@ -134,6 +135,7 @@ package struct ImportedLesson {
     }
     blocks.append(.command(command))
     addedCommandCount += 1
+    checkCommandCount(addedCommandCount)
   }
 
   mutating func leaveOutLastCommand(because reason: String) {

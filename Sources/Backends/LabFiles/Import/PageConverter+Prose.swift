@@ -73,7 +73,9 @@ extension PageConverter {
       if Self.tagReplacements[name] == nil { addNotice("the HTML tag <\(name)> is left out") }
       return Self.tagReplacements[name] ?? ""
     default:
-      if ["{%", "{{exec", "{{copy", "{{TRAFFIC", "[[HOST", "[[KATACODA"].contains(where: element.source.includes) {
+      if element.source.hasAny(of: "{["),
+        ["{%", "{{exec", "{{copy", "{{TRAFFIC", "[[HOST", "[[KATACODA"].contains(where: element.source.includes)
+      {
         addNotice("a template tag or variable in this paragraph stays as it is")
       }
       return HTMLText.decode(element.source)
@@ -86,8 +88,7 @@ extension PageConverter {
       return "\(label) (`\(target)`)"
     }
     if LinkTarget(target).isWebURL { return "[\(label)](\(target))" }
-    let leadsToHeading = headings.contains { "#" + LinkTarget.anchor(ofHeading: $0.title) == target }
-    if leadsToHeading { return "[\(label)](\(target))" }
+    if anchors.contains(target) { return "[\(label)](\(target))" }
     addNotice("the link to \(target) is left out, because it works only on the original site")
     return label
   }
@@ -120,7 +121,10 @@ enum HTMLText {
     "&lt;": "<", "&gt;": ">", "&quot;": "\"", "&#39;": "'", "&nbsp;": " ", "&amp;": "&",
   ]
 
-  static func decode(_ text: String) -> String { entities.reduce(text) { $0.replacing($1.key, with: $1.value) } }
+  static func decode(_ text: String) -> String {
+    guard text.hasAny(of: "&") else { return text }
+    return entities.reduce(text) { $0.replacing($1.key, with: $1.value) }
+  }
 
   static func attribute(_ name: String, in tag: String) -> String? {
     guard let assignment = tag.firstRange(of: name + "=") else { return nil }

@@ -3,35 +3,46 @@ import SimBase
 
 /// Converts the code of an ordinary tutorial, which marks neither its commands, its files nor its machines.
 extension PageConverter {
-  /// Finds the tutorial's machines, and makes them the lesson's nodes.
-  mutating func beginTutorial(nodeNames: [String]) {
+  /// Returns the commands in a tutorial's code blocks. It stops once they are too many.
+  static func tutorialEntries(in lines: ArraySlice<String>) -> [TutorialTranscript.Entry] {
     var entries: [TutorialTranscript.Entry] = []
-    var rest = page.lines
-    while !rest.isEmpty {
+    var rest = lines
+    while !rest.isEmpty, entries.count <= ImportedLesson.maximumCommandCount {
       guard let block = ForeignCodeBlock(consuming: &rest) ?? ForeignCodeBlock(consumingIndented: &rest) else {
         // A `<pre>` element stays text, whatever is indented in it.
         if rest.first?.trimmed().hasPrefix("<pre") == true { rest = rest.drop { !$0.includes("</pre>") } }
         _ = rest.popFirst()
         continue
       }
-      if block.unindented.holdsTutorialCommands { entries += TutorialTranscript(block.unindented.lines).entries }
+      entries += block.unindented.tutorialEntries
     }
+    return entries
+  }
+
+  /// Finds the tutorial's machines, and makes them the lesson's nodes.
+  mutating func beginTutorial(nodeNames: [String], blockEntries: [TutorialTranscript.Entry]) {
+    var entries = blockEntries
     takesInlineCommands = !entries.contains { $0.script.includes("docker ") }
-    if takesInlineCommands { entries += page.lines.flatMap { TutorialTranscript(Self.inlineCommands(in: $0)).entries } }
+    for line in page.lines where takesInlineCommands && line.hasAny(of: "`") {
+      entries += TutorialTranscript(Self.inlineCommands(in: line)).entries
+      lesson.checkCommandCount(entries.count)
+      if lesson.excess != nil { return }
+    }
     let found = TutorialMachines(given: nodeNames, page: Array(page.lines), entries: entries)
     machines = found
     formsSwarm = entries.contains(where: \.formsSwarm)
     lesson.onlyCertainNode = found.onlyCertainName
     lesson.nodeNames = found.names
     lesson.nodeCount = found.names.count
-    lesson.tutorialText = page.lines.joined(separator: "\n")
+    lesson.tutorial = index
   }
 
   mutating func convertTutorialCode(_ block: ForeignCodeBlock, firstLine: Int) {
     let introduction = introduction
     let editor = editorCommand.take()
-    if block.holdsTutorialCommands {
-      for entry in TutorialTranscript(block.lines).entries {
+    let entries = block.tutorialEntries
+    if !entries.isEmpty {
+      for entry in entries {
         convert(entry, introduction: introduction, origin: "\(page.path):\(firstLine + entry.index)")
       }
       return
@@ -50,25 +61,36 @@ extension PageConverter {
   /// Adds the command that a paragraph consists of, or those in its code spans if the tutorial has no blocks of commands.
   mutating func convertInlineCommands(in paragraph: String) {
     let commands = takesInlineCommands ? Self.inlineCommands(in: paragraph) : Self.unmarkedCommand(in: paragraph)
-    for entry in machines == nil ? [] : TutorialTranscript(commands).entries {
+    if machines == nil || commands.isEmpty { return }
+    for entry in TutorialTranscript(commands).entries where lesson.excess == nil {
       convert(entry, introduction: paragraph, origin: origin)
     }
   }
 
+  // A literal in a function is compiled at each call. Matching changes no pattern.
+  private nonisolated(unsafe) static let loneCodePattern: Regex<(Substring, Substring)> = /`(?:\$ )?([^`\n ]+ [^`\n]+)`/
+  private nonisolated(unsafe) static let inlineCommandPattern: Regex<(Substring, Substring)> =
+    /`(?:\$ )?((?:sudo )?docker [^` ]+ [^`]+)`/
+
   private static func inlineCommands(in text: String) -> [String] {
-    if let code = text.trimmed().wholeMatch(of: /`(?:\$ )?([^`\n ]+ [^`\n]+)`/) { return [String(code.1)] }
+    let plain = text.trimmed()
+    if plain.hasPrefix("`"), let code = plain.wholeMatch(of: loneCodePattern) { return [String(code.1)] }
+    guard text.includes("`"), text.includes("docker ") else { return [] }
     // Within a sentence, a span of fewer than three words mostly names a command, and does not give one.
-    return text.matches(of: /`(?:\$ )?((?:sudo )?docker [^` ]+ [^`]+)`/).map { String($0.1) }
+    return text.matches(of: inlineCommandPattern).map { String($0.1) }
   }
 
   /// Returns the items of a list that are nothing but a command, or else a paragraph that is one. A line of prose may
   /// begin with `docker` too, but it has no option after a few words.
   private static func unmarkedCommand(in paragraph: String) -> [String] {
-    let items = paragraph.split(separator: "\n").compactMap { line in
-      line.wholeMatch(of: /\s*(?:[-*+]|\d+[.)]) +`(?:\$ )?((?:sudo )?docker [^` ]+ [^`]+)`\s*/).map { String($0.1) }
-    }
+    guard paragraph.includes("docker") else { return [] }
+    let items = paragraph.split(separator: "\n").filter { $0.includes("docker ") && $0.trimmed().hasSuffix("`") }
+      .compactMap { line in
+        line.wholeMatch(of: /\s*(?:[-*+]|\d+[.)]) +`(?:\$ )?((?:sudo )?docker [^` ]+ [^`]+)`\s*/).map { String($0.1) }
+      }
     if !items.isEmpty { return items }
     let line = paragraph.trimmed()
+    guard line.hasPrefix("docker") else { return [] }
     return line.wholeMatch(of: /docker(?:-compose)?(?: [a-z]+){1,2} --?[a-z][^\n]*/) == nil ? [] : [line]
   }
 
@@ -125,7 +147,7 @@ extension PageConverter {
 
   private mutating func fillingPlaceholders(in script: String, origin: String) -> String {
     let node = lesson.nodeName(machines?.members.max() ?? 1)
-    let filled = placeholders.filling(script, node: node, page: page.lines)
+    let filled = placeholders.filling(script, node: node, page: index)
     if filled != script {
       lesson.addNotice("a placeholder or ID is filled in: `\(filled.prefix { $0 != "\n" }.prefix(80))`", at: origin)
     }
@@ -164,15 +186,11 @@ extension PageConverter {
       }
     }
     guard script.contains(/\b(?:curl|wget)\s/), !script.includes("<<") else { return script }
-    let pattern = /(?i)<[\w -]*ip[\w -]*>|\b(?:192\.168|10\.\d+|172\.\d+)\.\d+\.\d+\b/
-    let requests = page.lines.filter { $0.contains(/\b(?:curl|wget)\s/) }
-    var asked: [Substring] = []
-    for match in requests.flatMap({ $0.matches(of: pattern) }) where !asked.contains(match.0) { asked.append(match.0) }
     // Different addresses are different nodes, as far as the swarm has some.
     let nodes = [node] + (machines?.members ?? []).filter { $0 != node }.sorted()
-    return script.replacing(pattern) { match in
+    return script.replacing(index.addressPattern) { match in
       if match.0.hasPrefix("10.99.0.") { return String(match.0) }
-      return LabNode.defaultAddress(forNodeAt: nodes[(asked.firstIndex(of: match.0) ?? 0) % nodes.count] - 1)
+      return LabNode.defaultAddress(forNodeAt: nodes[(index.requestedAddresses[match.0] ?? 0) % nodes.count] - 1)
     }
   }
 
@@ -190,9 +208,8 @@ extension PageConverter {
     guard TutorialMachines.needsManager(script) else { return }
     if machines?.manager == nil {
       formSwarmInSetup(origin: origin)
-    } else if !hasJoined, !script.includes("swarm"),
-      !rest.contains(where: { $0.contains(/^\W*(sudo )?docker swarm join\s/) })
-    {
+    } else if !hasJoined, !script.includes("swarm") {
+      if let lastJoin = index.lastJoinIndex, lastJoin >= rest.startIndex { return }
       join(nil, introduction: "", origin: origin)
     }
   }
@@ -243,24 +260,22 @@ extension ForeignCodeBlock {
   /// The block without the indentation that all its lines have.
   var unindented: ForeignCodeBlock {
     let margin = lines.filter { !$0.trimmed().isEmpty }.map { $0.prefix(while: \.isWhitespace).count }.min() ?? 0
+    if margin == 0 { return self }
     var block = self
     block.lines = lines.map { String($0.dropFirst(margin)) }
     return block
   }
 
-  fileprivate var holdsTutorialCommands: Bool {
-    if TutorialFile(lines, language: language).isRecognized, !TutorialTranscript.holdsCommands(lines) { return false }
-    if lines.first?.hasPrefix("#!") == true { return false }
+  /// The block's commands; none if it is a file or output.
+  fileprivate var tutorialEntries: [TutorialTranscript.Entry] {
+    if lines.first?.hasPrefix("#!") == true { return [] }
+    let transcript = TutorialTranscript(lines)
+    guard let first = transcript.entries.first else { return [] }
     // Authors mark commands with all kinds of languages.
-    let mayBeShell = isPlain || TutorialTranscript(lines).entries.first?.script.contains(/^(?:sudo )?docker\s/) == true
-    return isShell
-      ? !TutorialTranscript(lines).entries.isEmpty && !beginsWithOutput
-      : mayBeShell && TutorialTranscript.holdsCommands(lines)
-  }
-
-  /// A sample of output may quote a command, as that of `docker swarm init` does.
-  private var beginsWithOutput: Bool {
-    guard let first = TutorialTranscript(lines).entries.first else { return false }
-    return lines[first.index].first?.isWhitespace == true && !TutorialTranscript.holdsCommands(lines)
+    guard isShell || isPlain || first.script.starts(with: /(?:sudo )?docker\s/) else { return [] }
+    if transcript.beginsWithCommand { return transcript.entries }
+    if !isShell || TutorialFile(lines, language: language).isRecognized { return [] }
+    // A sample of output may quote a command, as that of `docker swarm init` does.
+    return lines[first.index].first?.isWhitespace == true ? [] : transcript.entries
   }
 }

@@ -20,7 +20,9 @@ struct PageConverter {
 
   let page: Page
   let reader: MarkdownReader
-  let headings: [(level: Int, title: String)]
+  /// The link targets that lead to the page's headings.
+  let anchors: Set<String>
+  let index: TutorialIndex
   var lesson: ImportedLesson
   /// The lines that have not been converted yet.
   var rest: ArraySlice<String>
@@ -47,9 +49,12 @@ struct PageConverter {
   private var detailsDepth = 0
 
   static func convert(_ page: Page, into lesson: inout ImportedLesson) {
+    let entries = page.tutorialNodeNames == nil ? [] : tutorialEntries(in: page.lines)
+    lesson.checkCommandCount(entries.count)
+    if lesson.excess != nil { return }
     var converter = PageConverter(page, lesson: lesson)
-    if let names = page.tutorialNodeNames { converter.beginTutorial(nodeNames: names) }
-    while !converter.rest.isEmpty, !converter.lesson.hasTooManyCommands { converter.convertNextBlock() }
+    if let names = page.tutorialNodeNames { converter.beginTutorial(nodeNames: names, blockEntries: entries) }
+    while !converter.rest.isEmpty, converter.lesson.excess == nil { converter.convertNextBlock() }
     converter.closeDetails()
     lesson = converter.lesson
   }
@@ -57,7 +62,9 @@ struct PageConverter {
   private init(_ page: Page, lesson: ImportedLesson) {
     self.page = page
     reader = MarkdownReader(linksDefinedIn: Array(Self.removingCode(from: page.lines)))
-    headings = Self.headings(in: page.lines)
+    let headings = Self.headings(in: page.lines)
+    anchors = Set(headings.map { "#" + LinkTarget.anchor(ofHeading: $0.title) })
+    index = TutorialIndex(page.lines)
     self.lesson = lesson
     rest = page.lines
     runsShellBlocks = !page.lines.contains(where: CodeAction.isMarked)
@@ -138,6 +145,7 @@ struct PageConverter {
 
   mutating func addCommands(_ lines: [String], node: Int, firstLine: Int) {
     for (index, script) in ShellSnippet.commands(in: lines) {
+      if lesson.excess != nil { return }
       lesson.addAdaptedCommand(script, node: node, role: .visible, origin: "\(page.path):\(firstLine + index)")
     }
   }

@@ -16,13 +16,16 @@ struct PostReader {
     let isInSite = parent.hasSuffix("/_posts")
     folder = ConfinedFolder(path: isInSite ? Files.parentFolder(of: parent) : parent)
     relativePath = isInSite ? "_posts/" + name : name
-    do { lines = try folder.readText(relativePath).lines.map { Self.removingLiquidTags(from: $0.text) } } catch {
+    do { lines = try folder.readText(relativePath).lines.map(\.text) } catch {
       throw .refused("cannot import \(path): \(error). Name a Markdown file, or a scenario's folder.")
     }
   }
 
   /// `nodeNames` are the machines of an ordinary tutorial; none to take them from its text.
   func read(into lesson: inout ImportedLesson, nodeNames: [String]) {
+    lesson.excess = PageLimits.excess(in: self.lines[...])
+    if lesson.excess != nil { return }
+    let lines = self.lines.map(Self.removingLiquidTags)
     var body = lines[...]
     if lines.first?.trimmed() == "---", let end = lines.dropFirst().firstIndex(where: { $0.trimmed() == "---" }) {
       readFrontMatter(lines[1..<end], into: &lesson)
@@ -56,7 +59,7 @@ struct PostReader {
 
   /// Removes the tags with which a post protects Docker's `{{…}}` templates from Jekyll, and the site's address.
   private static func removingLiquidTags(from line: String) -> String {
-    guard line.includes("{%") || line.includes("{{") else { return line }
+    guard line.hasAny(of: "{"), line.includes("{%") || line.includes("{{") else { return line }
     let plain = line.replacing(/\{%-? *(?:end)?raw *-?%\}|\{\{ *site\.(?:base)?url *\}\}/, with: "")
     return plain.replacing(/\{\{ *"(\{\{[^"]*)" *\}\}/) { $0.1 }
   }

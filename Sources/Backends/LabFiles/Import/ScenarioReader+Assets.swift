@@ -22,7 +22,7 @@ extension ScenarioReader {
         let pattern = PathPattern(name == "*" ? "**" : name)
         let matches = PathPattern.containsGlobCharacters(name) ? paths.filter(pattern.matches) : [name]
         if matches.isEmpty { lesson.addNotice("no asset matches \(name)", at: indexName) }
-        for path in matches where !lesson.hasTooManyCommands {
+        for path in matches where lesson.excess == nil {
           addAsset(at: path, settings: asset, node: node, to: &lesson)
         }
       }

@@ -61,7 +61,7 @@ struct ScenarioReader {
   }
 
   private func readStep(_ step: JSON, name: String, defaultTitle: String?, into lesson: inout ImportedLesson) {
-    if step.isNull { return }
+    if step.isNull || lesson.excess != nil { return }
     let knownKeys = ["title", "text", "verify"] + Self.backgroundKeys + Self.foregroundKeys
     let unused = Self.keys(of: step, except: knownKeys.filter { step[$0].string != nil })
     lesson.addNotice(unusedSettings: step.fields == nil ? [name] : unused.map { "\(name).\($0)" }, at: indexName)
@@ -78,6 +78,7 @@ struct ScenarioReader {
       let page = PageConverter.Page(
         path: path, folder: folder, lines: DecodedTextFile.lines(of: text)[...], topHeadingLevel: 3,
         exercise: verifyScript == nil ? nil : name, terminalsAreHosts: hasTwoHosts)
+      if let excess = PageLimits.excess(in: page.lines) { lesson.excess = "a page, \(path), with \(excess)".printable }
       PageConverter.convert(page, into: &lesson)
     }
     if let verifyScript { addCheck(named: name, script: verifyScript, origin: verifyPath, to: &lesson) }

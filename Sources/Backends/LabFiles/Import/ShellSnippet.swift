@@ -5,7 +5,6 @@ import SimBase
 /// Splits the shell code of a tutorial into commands, and writes commands that create files.
 enum ShellSnippet {
   static let languages: [String] = ["bash", "sh", "shell", "zsh", "shell-session"]
-  /// Finding the end of a command takes quadratic time in its lines.
   static let maximumLineCount = 500
 
   /// Returns each command with the index of its first line. If the code begins with a prompt, it is a transcript, whose
@@ -15,16 +14,22 @@ enum ShellSnippet {
     var commands: [(index: Int, script: String)] = []
     var rest = lines[...]
     while commands.count <= ImportedLesson.maximumCommandCount, let line = rest.popFirst()?.trimmed() {
-      guard isStatement(line), var script = isTranscript ? commandAfterPrompt(line) : line else { continue }
+      guard isStatement(line), let first = isTranscript ? commandAfterPrompt(line) : line else { continue }
       let index = rest.startIndex - 1
-      while !ShellLanguage.isComplete(script), !endsInPlaceholder(script), let next = rest.popFirst() {
-        script += "\n" + (isTranscript ? ShellPromptLine.removingContinuationPrompt(next) : next)
-        guard rest.startIndex - index > maximumLineCount else { continue }
+      let script = command(beginningWith: first, from: &rest, hasPrompts: isTranscript)
+      if rest.startIndex - index > maximumLineCount {
         return commands + [(index, ([script] + rest).joined(separator: "\n"))]
       }
       commands.append((index, script))
     }
     return commands
+  }
+
+  /// Returns a whole command, and removes its further lines from `rest`. It stops one line beyond the limit.
+  static func command(beginningWith first: String, from rest: inout ArraySlice<String>, hasPrompts: Bool) -> String {
+    ContinuedCommand.read(first, from: &rest, hasPrompts: hasPrompts, maximumLineCount: maximumLineCount) {
+      ShellLanguage.isComplete($0) || endsInPlaceholder($0)
+    }
   }
 
   /// Returns whether a command can stand in a lab file as it is.
@@ -69,7 +74,7 @@ enum ShellSnippet {
   }
 
   /// The shell takes the end of `docker rm <id>` for a redirection that continues on the next line.
-  static func endsInPlaceholder(_ script: String) -> Bool {
+  private static func endsInPlaceholder(_ script: String) -> Bool {
     script.hasSuffix(">") && ShellLanguage.isComplete(script + " file")
   }
 }

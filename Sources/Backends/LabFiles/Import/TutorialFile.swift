@@ -46,8 +46,10 @@ struct TutorialFile {
     let comment = lines[0].hasPrefix("#") || lines[0].hasPrefix("//") ? [lines[0]] : []
     for text in comment + introductions {
       let names = Self.fileNames(in: text).filter(fits)
-      let usedLater = names.last { name in laterLines.contains { $0.includes(name) } }
-      if let name = (isComposeFile ? usedLater : nil) ?? names.last { return name }
+      if isComposeFile, names.count > 1, let used = names.last(where: laterLines.joined(separator: "\n").includes) {
+        return used
+      }
+      if let name = names.last { return name }
     }
     if isDockerfile { return "Dockerfile" }
     guard isComposeFile else { return nil }
@@ -72,6 +74,7 @@ struct TutorialFile {
   private static func fileNames(in text: String) -> [String] {
     text.split { $0.isWhitespace || "`*\"'()[],=#>".contains($0) }.compactMap { word in
       let name = String(word.reversed().drop { ".:".contains($0) }.reversed())
+      guard name.includes(".") || name.hasSuffix("Dockerfile") else { return nil }
       let isFile = name.contains(/^[\w.\/-]*(?:Dockerfile|\.\w+)$/) && name.lowercased() != "node.js"
       return isFile ? name : nil
     }

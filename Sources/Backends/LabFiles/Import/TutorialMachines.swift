@@ -126,14 +126,16 @@ struct TutorialMachines {
   private static func nodeRows(in lines: [String]) -> [(name: String, role: Substring?)] {
     let row = /^\s*([\w.]{6,})\s+\*?\s*(\S+)\s+Ready\s+(?:Active|Drain|Pause)\s*(Leader|Reachable)?/
     let matches = lines.filter { $0.includes("Ready") }.compactMap { $0.firstMatch(of: row) }
+    let lastRows = Dictionary(matches.map { ($0.1, $0) }) { _, last in last }
     return matches.map { match in
       // A shorter ID is a placeholder, which all rows may have.
-      let newest = match.1.count == 25 && Set(match.1).count > 5 ? matches.last { $0.1 == match.1 } : nil
+      let newest = match.1.count == 25 && Set(match.1).count > 5 ? lastRows[match.1] : nil
       return (String((newest ?? match).2), match.3)
     }
   }
 
   private static func mentionedNode(_ line: String) -> String? {
+    guard line.includes("node") else { return nil }
     let script = line.replacing(/\s+#.*/, with: "")
     if let match = script.firstMatch(of: /node\.hostname *== *([\w.-]+)/) { return String(match.1) }
     guard script.contains(/^docker node (?:update|inspect|promote|demote|ps|rm)\s/),

@@ -17,6 +17,7 @@ struct TutorialPlaceholders {
 
   /// Rewrites `[username]` and `{username}` as `<username>`, up to the first quote. `[OPTIONS]` only shows a form, and stays.
   static func usingAngleBrackets(in script: String) -> String {
+    guard script.hasAny(of: "[{") else { return script }
     let unquoted = script.prefix { !"\"'\n".contains($0) }
     let rewritten = unquoted.replacing(/([ \/=:@])[\[{]([A-Za-z]{2}[\w -]{0,38}\w)[\]}]/) { match in
       match.2.contains(where: \.isLowercase) ? "\(match.1)<\(match.2)>" : String(match.0)
@@ -26,19 +27,19 @@ struct TutorialPlaceholders {
 
   /// Returns a placeholder of several words, such as `<your-password>`, that a command takes for text.
   static func quotedPlaceholder(in script: String) -> Substring? {
-    if script.includes("</") || !ShellSnippet.isComplete(script) { return nil }
+    if !script.includes("<") || script.includes("</") || !ShellSnippet.isComplete(script) { return nil }
     return script.firstMatch(of: /<[A-Za-z]+(?:[ _-][A-Za-z]+)+>/)?.0
   }
 
   /// Leaves the placeholders as they are, unless all have a value. `node` is the value for a node's placeholder.
-  func filling(_ given: String, node: String, page lines: ArraySlice<String>) -> String {
+  func filling(_ given: String, node: String, page: TutorialIndex) -> String {
     guard TutorialMachines.removingSudo(from: given).hasPrefix("docker "), !given.includes("<<") else { return given }
-    let script = Self.replacingIDs(in: given, page: lines)
+    let script = Self.replacingIDs(in: given, page: page)
     var isFilled = true
     let filled = script.replacing(/<\w[\w -]{0,40}>|\$\{[A-Z]+_(?:ID|NAME)\}|\$?\b[A-Z]+[_-](?:ID|NAME)\b(?![=}])/) {
       match in
       let before = script[..<match.range.lowerBound]
-      if Self.isVariable(match.0, after: before, page: lines) { return String(match.0) }
+      if Self.isVariable(match.0, after: before, page: page) { return String(match.0) }
       let value = value(of: match.0, after: before, in: script, node: node)
       if value == nil { isFilled = false }
       return value ?? ""
@@ -47,11 +48,11 @@ struct TutorialPlaceholders {
   }
 
   /// Returns whether a word such as `SERVICE_NAME` or `$SERVICE_NAME` is a variable that something sets.
-  private static func isVariable(_ word: Substring, after before: Substring, page lines: ArraySlice<String>) -> Bool {
+  private static func isVariable(_ word: Substring, after before: Substring, page: TutorialIndex) -> Bool {
     if word.first == "<" { return false }
     if before.last != " " || before.contains(/\s(?:-e|--env)\s$/) { return true }
     let name = word.filter { !"${}".contains($0) }
-    return word.first == "$" && lines.contains { $0.includes("\(name)=") || $0.includes("for \(name) ") }
+    return word.first == "$" && ["\(name)=", "for \(name) "].contains(where: page.text.includes)
   }
 
   /// Notes what a command creates or removes. `stackFile` is the text of the stack file that it names.
@@ -107,13 +108,11 @@ struct TutorialPlaceholders {
   }
 
   /// Replaces the author's IDs of services and nodes by the names beside them in the page's sample output.
-  private static func replacingIDs(in script: String, page lines: ArraySlice<String>) -> String {
+  private static func replacingIDs(in script: String, page: TutorialIndex) -> String {
     guard script.contains(/^(?:sudo )?docker (?:service|node)\s/) else { return script }
     return script.replacing(/\s([0-9a-z]{12}|[0-9a-z]{25})(?= |=|$)/) { match in
       guard match.1.contains(where: \.isNumber) else { return String(match.0) }
-      let rows = lines.lazy.map { $0.split(separator: " ").filter { $0 != "*" } }
-      let row = rows.first { $0.count > 3 && $0[0].hasPrefix(match.1.prefix(12)) }
-      return " " + (row?[1] ?? match.1)
+      return " " + (page.namesByID[match.1.prefix(12)] ?? match.1)
     }
   }
 }

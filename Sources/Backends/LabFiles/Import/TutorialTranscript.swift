@@ -16,6 +16,7 @@ struct TutorialTranscript {
   }
 
   private(set) var entries: [Entry] = []
+  private let lines: [String]
 
   /// Programs that tutorials use, besides those that a lab's shell knows.
   private static let otherPrograms: Set<Substring> = [
@@ -25,7 +26,17 @@ struct TutorialTranscript {
     "ufw", "usermod", "vagrant", "vi", "vim", "wget", "yum",
   ]
 
+  // A literal in a function is compiled at each call. Matching changes no pattern.
+  private nonisolated(unsafe) static let assignment: Regex<Substring> = /[A-Za-z_]\w*=/
+  private nonisolated(unsafe) static let hostPrompt: Regex<(Substring, Substring, Substring)> =
+    /[\[(]?(?:[\w.-]+@)?([A-Za-z][\w.-]*)[\])]?:? ?(?:[~\/]\S*)? ?[$#%>] +(.+)/
+  private nonisolated(unsafe) static let anglePrompt: Regex<(Substring, Substring)> =
+    /(?:\[[^\[\]]+\]|~\S*)? ?(?:\$>|#>) +(.+)/
+  private nonisolated(unsafe) static let folderPrompt: Regex<(Substring, Substring)> =
+    /(?:\[[^\[\]]+\]|~\S*) ?[$#] +(.+)/
+
   init(_ lines: [String]) {
+    self.lines = lines
     let hasPrompts = lines.contains { Self.prompt(in: $0.trimmed(), takesRootPrompt: false) != nil }
     // `# docker ps` is a root's prompt, unless the block has commands of its own.
     let takesRootPrompt = hasPrompts || !lines.contains { Self.beginsCommand($0) }
@@ -45,24 +56,20 @@ struct TutorialTranscript {
       let index = rest.startIndex - 1
       // The shell would take such a placeholder for a here-document.
       if script.includes(">>") { script = script.replacing(/<< ?(\w[\w -]{0,40}\w) ?>>/) { "<\($0.1)>" } }
-      while !ShellLanguage.isComplete(script), !ShellSnippet.endsInPlaceholder(script),
-        rest.startIndex - index <= ShellSnippet.maximumLineCount, let next = rest.popFirst()
-      {
-        script += "\n" + (prompt == nil ? next : ShellPromptLine.removingContinuationPrompt(next))
-      }
+      script = ShellSnippet.command(beginningWith: script, from: &rest, hasPrompts: prompt != nil)
       if !script.isEmpty, !script.hasPrefix("#") {
         entries.append(Entry(index: index, host: prompt?.host, script: script))
       }
     }
   }
 
-  /// Returns whether a block without a shell's language begins with a command, and is no diagram.
-  static func holdsCommands(_ lines: [String]) -> Bool {
-    let isDiagram = lines.contains { $0.includes("+--") || $0.contains(where: "│┌└─".contains) }
-    guard let first = TutorialTranscript(lines).entries.first else { return false }
-    let lead = lines[..<first.index].map { $0.trimmed() }
-    return lead.allSatisfy { $0.isEmpty || $0.hasPrefix("#") }
-      && (!isDiagram || first.script != lines[first.index].trimmed())
+  /// Whether the block begins with a command, and is no diagram.
+  var beginsWithCommand: Bool {
+    guard let first = entries.first else { return false }
+    let lead = lines[..<first.index].lazy.map { $0.trimmed() }
+    guard lead.allSatisfy({ $0.isEmpty || $0.hasPrefix("#") }) else { return false }
+    if first.script != lines[first.index].trimmed() { return true }
+    return !["+--", "│", "┌", "└", "─"].contains(where: lines.joined(separator: "\n").includes)
   }
 
   /// Returns whether a line begins with a program's name, a path or an assignment. A table's row does not.
@@ -72,25 +79,24 @@ struct TutorialTranscript {
     // A sentence in another script may begin with a program's name.
     if word == "docker", line.dropFirst(7).first?.isASCII == false { return false }
     return ShellPromptLine.isKnownCommand(String(word)) || otherPrograms.contains(word) || word.hasPrefix("./")
-      || ["for", "if", "while"].contains(word) || word.contains(/^[A-Za-z_]\w*=/)
+      || ["for", "if", "while"].contains(word) || (word.includes("=") && word.starts(with: assignment))
   }
 
   private static func prompt(in line: String, takesRootPrompt: Bool) -> (host: String?, command: String)? {
+    guard line.hasAny(of: "$#%>") || line.includes("➜") else { return nil }
     if line.hasPrefix("# "), takesRootPrompt, beginsCommand(line.dropFirst(2).trimmed()) {
       return (nil, line.dropFirst(2).trimmed())
     }
     // As in `manager1$`, `(worker2) #`, `[node1] ~ $` and `ana@node3 ~ %`.
-    if let match = line.wholeMatch(of: /[\[(]?(?:[\w.-]+@)?([A-Za-z][\w.-]*)[\])]?:? ?(?:[~\/]\S*)? ?[$#%>] +(.+)/),
-      beginsCommand(String(match.2))
-    {
+    if let match = line.wholeMatch(of: hostPrompt), beginsCommand(String(match.2)) {
       return (String(match.1), String(match.2))
     }
     // As in `$>`, `[root@~]#` and `~/app $`, which name no host.
-    if let match = line.wholeMatch(of: /(?:\[[^\[\]]+\]|~\S*)? ?(?:\$>|#>) +(.+)/), beginsCommand(String(match.1)) {
+    if let match = line.wholeMatch(of: anglePrompt), beginsCommand(String(match.1)) {
       return (nil, String(match.1))
     }
     guard let known = ShellPromptLine(line) else {
-      let match = line.wholeMatch(of: /(?:\[[^\[\]]+\]|~\S*) ?[$#] +(.+)/)
+      let match = line.wholeMatch(of: folderPrompt)
       return match.flatMap { beginsCommand(String($0.1)) ? (nil, String($0.1)) : nil }
     }
     if case .node(let name) = known.machine { return (name, known.command) }

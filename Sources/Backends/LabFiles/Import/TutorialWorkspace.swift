@@ -190,7 +190,9 @@ struct TutorialWorkspace {
   // MARK: Paths
 
   private func path(of name: String, from base: String? = nil) -> String {
-    FileTree.absolutePath(name.replacing(/^(?:~|\$HOME)/, with: Self.home), from: base ?? directory)
+    let homeMark = ["~", "$HOME"].first(where: name.hasPrefix)
+    let expanded = homeMark.map { Self.home + name.dropFirst($0.count) } ?? name
+    return FileTree.absolutePath(expanded, from: base ?? directory)
   }
 
   /// Returns nil for a path outside the tutorial's folder, or inside a folder that the tutorial makes itself.

@@ -11,6 +11,7 @@ struct CodeFence {
 
   /// Parses a line. Returns nil if it does not begin with three or more marks. Tildes fence only text.
   init?(_ line: String, allowsTildes: Bool = false) {
+    guard line.hasPrefix("```") || line.hasPrefix("~~~") else { return nil }
     let mark: Character = allowsTildes && line.hasPrefix("~") ? "~" : "`"
     marks = String(line.prefix { $0 == mark })
     guard marks.count >= 3 else { return nil }
@@ -31,7 +32,7 @@ struct CodeFence {
       if let fence = openFence {
         if fence.isClosed(by: line.trimmed()) { openFence = nil }
       } else {
-        openFence = CodeFence(line.trimmed())
+        openFence = line.hasAny(of: "`") ? CodeFence(line.trimmed()) : nil
         if openFence == nil { continue }
       }
       indices.insert(index)

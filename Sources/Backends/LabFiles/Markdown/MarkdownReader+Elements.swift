@@ -22,9 +22,13 @@ extension MarkdownReader {
           contents(at: source, between: "[", and: "]").map { self.elements(of: decode($0), line: line) } ?? []
       }
       elements.append(element)
-      line += source.count { $0 == UInt8(ascii: "\n") }
+      line += Array(source).count(of: "\n")
     }
     while index < bytes.count {
+      guard Self.isMark(bytes[index]) else {
+        index += 1
+        continue
+      }
       guard let (kind, end) = parseElement(at: bytes[index...].prefix(Self.maximumLength)) else {
         let backticks = bytes[index...].prefix { $0 == UInt8(ascii: "`") }
         index += bytes[index] == UInt8(ascii: "\\") ? 2 : max(1, backticks.count)
@@ -37,6 +41,11 @@ extension MarkdownReader {
     }
     append(nil, source: bytes[textStart...])
     return elements
+  }
+
+  /// Returns whether a byte is a backtick, `<`, `[`, `!` or a backslash.
+  private static func isMark(_ byte: UInt8) -> Bool {
+    byte == 0x60 || byte == 0x3C || byte == 0x5B || byte == 0x21 || byte == 0x5C
   }
 
   private func parseElement(at bytes: ArraySlice<UInt8>) -> Match? {

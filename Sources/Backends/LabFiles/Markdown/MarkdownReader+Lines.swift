@@ -8,17 +8,19 @@ extension MarkdownReader {
     let number: Int?
 
     init?(_ line: String) {
+      if line.hasPrefix("    ") { return nil }
       let indent = line.prefix { $0 == " " }
       let mark = line.dropFirst(indent.count).prefix { $0 != " " }
       let gap = line[mark.endIndex...].prefix { $0 == " " }
       number =
         mark.count <= 10 && (mark.hasSuffix(".") || mark.hasSuffix(")")) ? UInt32(mark.dropLast()).map(Int.init) : nil
-      guard indent.count < 4, !gap.isEmpty, number != nil || ["-", "*", "+"].contains(mark) else { return nil }
+      guard !gap.isEmpty, number != nil || ["-", "*", "+"].contains(mark) else { return nil }
       text = String(line[..<gap.endIndex])
     }
   }
 
   static func heading(in line: String) -> (level: Int, title: String)? {
+    guard line.hasPrefix("#") else { return nil }
     let marks = line.prefix { $0 == "#" }
     guard (1...6).contains(marks.count), line[marks.endIndex...].hasPrefix(" ") else { return nil }
     return (marks.count, line[marks.endIndex...].trimmed())

@@ -45,6 +45,8 @@ private struct EmphasisNester {
   }
 
   private mutating func appendText(_ text: String, line: Int, isFirst: Bool, isLast: Bool) {
+    let isPlain = !text.hasAny(of: "\\&*_~\n\r") && !text.includes("\0")
+    if isPlain { return nodes.append(MarkdownNode(kind: .text(text), line: line)) }
     var rest = text[...]
     var plain = ""
     // The paragraph's edges count as blanks, and other elements as punctuation.

@@ -10,7 +10,7 @@ package struct MarkdownReader: Sendable, Equatable {
     /// Whether the line stands for something that is not Markdown. Only a fold can span it.
     var isPart = false
 
-    var isBlank: Bool { text.allSatisfy(\.isWhitespace) }
+    var isBlank: Bool { text.last?.isWhitespace != false && text.allSatisfy(\.isWhitespace) }
   }
 
   typealias Lines = ArraySlice<Line>
@@ -19,6 +19,8 @@ package struct MarkdownReader: Sendable, Equatable {
   private(set) var linkTargets: [String: String] = [:]
 
   private static let maximumDepth = 8
+  /// The rest of a line is read again after each of its folds.
+  private static let maximumFoldTagsInLine: Int = 64
 
   /// Creates the reader of a file, whose link definitions hold in all of its parts.
   init(linksDefinedIn lines: [String] = []) {
@@ -69,6 +71,8 @@ package struct MarkdownReader: Sendable, Equatable {
       return heading(title, level: level, line: rest.removeFirst().number)
     }
     if text.hasPrefix("<"), let tag = elements(of: text).first, tag.kind == .tag("details"), !tag.isClosingTag {
+      let tagCount = elements(of: text).count { $0.kind == tag.kind }
+      if tagCount > Self.maximumFoldTagsInLine { return readParagraph(from: &rest) }
       return readFold(openedBy: tag.source, from: &rest, depth: depth)
     }
     if text.hasPrefix("<!--"), !text.includes("-->") {
@@ -141,8 +145,10 @@ package struct MarkdownReader: Sendable, Equatable {
       let width = marker.text.count
       var lines = [Line(number: first.number, text: String(rest.removeFirst().text.dropFirst(width)))]
       while let next = rest.first, let last = lines.last, !next.isPart {
-        let continuesText = !last.isBlank && ListMarker(next.text) == nil && !Self.endsParagraph(next.text, after: "")
-        guard next.isBlank || next.text.hasPrefix("  ") || continuesText else { break }
+        if !next.isBlank, !next.text.hasPrefix("  ") {
+          // Without indentation, a line can only continue a paragraph.
+          if last.isBlank || ListMarker(next.text) != nil || Self.endsParagraph(next.text, after: "") { break }
+        }
         let indent = next.text.prefix(width).prefix { $0 == " " }
         lines.append(Line(number: next.number, text: String(rest.removeFirst().text.dropFirst(indent.count))))
       }
@@ -174,7 +180,7 @@ package struct MarkdownReader: Sendable, Equatable {
     var inside: [Line] = []
     var openCount = 1
     while let line = rest.first {
-      let pieces = elements(of: line.text)
+      let pieces = line.text.includes("<") ? elements(of: line.text) : []
       for (index, tag) in pieces.enumerated() where tag.kind == .tag("details") {
         openCount += tag.isClosingTag ? -1 : 1
         if openCount > 0 { continue }

@@ -56,7 +56,7 @@ package struct Lesson: Equatable, Sendable {
     let stored = StoredLesson(of: folder)
     guard let path = stored.path else { return nil }
     let isAtHand = path.hasPrefix("/") && FileChangeFingerprint(path) != nil
-    let present = isAtHand ? try? LabDocument(DecodedTextFile(Files.read(path))) : nil
+    let present = isAtHand ? try? LabDocument(LabDocument.decode(Files.read(path, as: .text))) : nil
     guard let document = present ?? stored.lesson?.document else { return nil }
     self.init(document, at: path)
   }
