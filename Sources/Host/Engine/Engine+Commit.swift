@@ -74,13 +74,18 @@ extension Engine {
   /// Adds an image to the image store.
   public mutating func storeImage(_ image: Image) { disk.images[image.id] = image }
 
-  /// Frees the unpacked files of an image that a build has gone past and, unless it is kept for the cache, the image itself.
+  /// Hands the unpacked files of a build's step on to the next, and deletes the step's image unless the cache keeps it.
   /// An image that is in use stays as it is.
-  public mutating func releaseBuildStep(_ id: ImageID, keepingImage: Bool) {
+  public mutating func releaseBuildStep(_ id: ImageID, followedBy next: Image, keepingImage: Bool) {
     guard containerCount(usingImage: id) == 0, tagsAndDigests(of: id).tags.isEmpty else { return }
-    memory.freshFiles[id] = nil
+    guard let image = disk.images[id], image.isLocallyCreated else { return }
     memory.personas[id] = nil
-    guard !keepingImage, let image = disk.images.removeValue(id) else { return }
+    if var files = memory.freshFiles.removeValue(id) {
+      files.applyLayers(next.layers.dropFirst(image.layers.count))
+      memory.freshFiles[next.id] = files
+    }
+    if keepingImage { return }
+    disk.images[id] = nil
     for child in childImages(of: id) {
       disk.images[existing: child.id].parent = image.parent
       // No single step leads to it from its new parent, so the cache must not offer it.

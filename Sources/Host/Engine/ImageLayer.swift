@@ -104,6 +104,10 @@ extension FileTree {
   /// Creates a file tree by applying layers in order, base layer first.
   public init(_ layers: [Image.Layer]) {
     self.init()
+    applyLayers(layers)
+  }
+
+  mutating func applyLayers(_ layers: some Sequence<Image.Layer>) {
     for layer in layers {
       if let archive = layer.content.flatMap({ TarArchive($0.bytes) }) { applyLayer(archive) }
     }

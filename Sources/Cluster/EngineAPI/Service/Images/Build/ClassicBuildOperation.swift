@@ -153,9 +153,11 @@ struct ClassicBuildOperation: PendingAPIOperation {
   }
 
   private mutating func endStep(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
-    if let id = superseded.take() {
+    if let id = superseded.take(), let image {
       let isCached = startedStepCount - stageStart <= Self.cachedStepsPerStage + 1
-      node.mutateEngine(at: context.now) { engine, _ in engine.releaseBuildStep(id, keepingImage: isCached) }
+      node.mutateEngine(at: context.now) { engine, _ in
+        engine.releaseBuildStep(id, followedBy: image, keepingImage: isCached)
+      }
     }
     // An `ARG` before the first stage produces no image.
     if stages.isEmpty { return }
