@@ -45,7 +45,6 @@ extension Engine {
   private func mayResolveOutsideLab(_ name: String, in containerNumber: ContainerNumber) -> Bool {
     let host: HostConfig = disk.containers[existing: containerNumber].host.value
     if host.dns?.isEmpty == false || host.dnsSearch?.isEmpty == false { return true }
-    if host.effectiveNetworkMode == "host", name != "localhost" { return true }
     let entries: [String] = (host.extraHosts ?? []) + config.outsideServers
     return entries.contains { $0.lowercased().split(whereSeparator: ":= ".contains).contains(name.lowercased()[...]) }
   }
