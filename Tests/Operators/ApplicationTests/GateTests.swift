@@ -132,7 +132,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("/opt/a:", "/opt/b:", true), (":/books", ":/pages", true), ("worker1", "worker2", true),
+    ("/opt/a:", "/opt/b:", true), (":/books", ":/pages", true),
     ("ledger:1", "ledger:1.1", false),
   ])
   func aFolderThatAPinnedProgramLosesIsAQuestion(old: String, new: String, losesFolder: Bool) throws {

@@ -78,7 +78,7 @@ import Testing
       """
     let lab = try PlannedLab(deploying: stack, folders: ["/opt/a"])
     let moved = ["stack.yml": stack.replacing("worker1", with: "worker2")]
-    #expect(try lab.plan("--max-outage 1m stack deploy -c stack.yml s", files: moved).verdict == .cannotTell)
+    #expect(try lab.plan("--max-outage 1m stack deploy -c stack.yml s", files: moved).verdict == .failed)
     #expect(try lab.plan("--max-outage 1m service update --force s_app").verdict == .passed)
   }
 

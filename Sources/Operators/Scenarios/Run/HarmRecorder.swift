@@ -62,7 +62,8 @@ struct HarmRecorder {
     if watcher == nil, let end, application.services.contains(where: { $0.value.state == .data }) {
       ledgerOfTasks.observe(end.runningContainers)
     }
-    let observed = lossesOfData(of: services) + doubtfulLosses(besides: measured) + measured
+    let ofData = lossesOfData(of: services).compactMap { doubting($0, at: end, besides: measured) }
+    let observed = ofData + (isDryRun ? ledger.doubtfulLosses : []) + measured
     return HarmRecord(from: start, to: end, observed: observed, hasUserCommands: hasUserCommands)
   }
 
@@ -72,29 +73,28 @@ struct HarmRecorder {
   }
 
   private func lossesOfData(of services: [ScenarioResult.AvailabilityMeasurement]) -> [Loss] {
-    let ofSingleStores = ledger.losses.filter {
-      application[$0.service].members.isEmpty && foldersInDoubt(of: $0).isEmpty
-    }
+    let ofSingleStores = ledger.losses.filter { application[$0.service].members.isEmpty }
     return ofSingleStores + services.filter(hasClusterLostData).map { Loss(.dataLost, of: $0.name) }
   }
 
-  /// Returns the losses of data that rest on a premise, unless the specs have already raised that question.
-  private func doubtfulLosses(besides measured: [Loss]) -> [Loss] {
-    guard isDryRun else { return [] }
-    let asked = measured.filter { $0.kind == .dataLost }.map(\.service)
-    let ofFolders = ledger.losses.filter { !asked.contains($0.service) }.compactMap { loss -> Loss? in
-      let folders = foldersInDoubt(of: loss)
-      return folders.isEmpty ? nil : Loss(ofFolders: folders, of: loss.service)
-    }
-    return ledger.doubtfulLosses + ofFolders
+  /// Makes a question of a loss whose folders may hold no data. Returns nil if the specs have raised that question already.
+  private func doubting(_ loss: Loss, at end: SwarmStateSnapshot?, besides measured: [Loss]) -> Loss? {
+    let folders: [String] = foldersInDoubt(of: loss, at: end)
+    if folders.isEmpty { return loss }
+    let isAsked: Bool = measured.contains { $0.kind == .dataLost && $0.service == loss.service }
+    return isAsked ? nil : Loss(ofFolders: folders, of: loss.service)
   }
 
-  /// Returns the node's folders that a loss is about, if only a pin suggests that they hold data.
-  private func foldersInDoubt(of loss: Loss) -> [String] {
+  /// Returns the node's folders that a service no longer mounts, if only its pin suggests that they hold data.
+  private func foldersInDoubt(of loss: Loss, at end: SwarmStateSnapshot?) -> [String] {
     guard isDryRun, loss.kind == .dataLost, let facts = application.facts[loss.service] else { return [] }
     let description = application[loss.service]
     let targets = description.isDataInDoubt ? description.paths : facts.foldersOfPinnedProgram(describedAs: description)
-    return facts.service.mounts.filter { targets.contains($0.target) }.map(\.source)
+    let present = end?.specs[loss.service]?.value.task.container?.mounts ?? []
+    let dropped = facts.service.mounts.filter { old in
+      targets.contains(old.target) && !present.contains { $0.source == old.source && $0.target == old.target }
+    }
+    return dropped.map(\.source)
   }
 
   var watchesContainers: Bool { watcher != nil }
