@@ -1,4 +1,7 @@
-"""Prints the CPU seconds and exit status of commands that read large Markdown: markdown_cost.py BINARY KILOBYTES [SHAPE...]."""
+"""Prints the CPU seconds and exit status of commands that read large Markdown.
+
+Usage: markdown_cost.py BINARY KILOBYTES [SHAPE...]
+"""
 
 import itertools
 import os
@@ -33,7 +36,8 @@ SHAPES = {
 def make_text(shape: str, size: int) -> str:
     start, part, end = SHAPES[shape]
     parts = (part.replace("NUMBER", f"{number:06}") for number in itertools.count())
-    return f"# Large\n\n{FENCE}$ true\n```\n\n{start}{''.join(itertools.islice(parts, max(1, size // len(part))))}{end}\n"
+    body = "".join(itertools.islice(parts, max(1, size // len(part))))
+    return f"# Large\n\n{FENCE}$ true\n```\n\n{start}{body}{end}\n"
 
 
 def measure(*words: str) -> str:
@@ -48,5 +52,6 @@ if __name__ == "__main__":
         file = f"{folder}/large.md"
         for name in sys.argv[3:] or SHAPES:
             Path(file).write_text(make_text(name, int(sys.argv[2]) * 1000))
-            results = [measure("import", "--force", file, folder), measure("ls", file), measure("test", "--seeds=1", file)]
+            results = [
+                measure("import", "--force", file, folder), measure("ls", file), measure("test", "--seeds=1", file)]
             print(f"{name:14}", *results, sep="   ", flush=True)

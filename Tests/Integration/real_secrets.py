@@ -18,7 +18,8 @@ VOLUME /data
 
 def docker(line: str, *more: str, text: str = "") -> str:
     words = [lab.binary, "docker", "--name", "own", *line.split(), *more]
-    done = subprocess.run(words, env=lab.environment, input=text, capture_output=True, text=True, timeout=120, check=False)
+    done = subprocess.run(
+        words, env=lab.environment, input=text, capture_output=True, text=True, timeout=120, check=False)
     assert done.returncode == 0, done.stderr
     return (done.stdout + done.stderr).strip()
 
@@ -50,7 +51,8 @@ def shared_files_keep_their_content() -> None:
         (shared, "/run/app", "/twice/app/own"),
         (shared, "/var/run/secrets", "/run/secrets/own"),
     ]:
-        result = run_task(f"--mount type=bind,src={source},dst={mount} --secret src=word,target={target}", f"cat {target}")
+        options = f"--mount type=bind,src={source},dst={mount} --secret src=word,target={target}"
+        result = run_task(options, f"cat {target}")
         assert (result, own.read_text()) == ("sesame", "mine"), (mount, target, result)
     assert (shared / "alias").is_symlink()
     result = run_task(f"--mount type=bind,src={shared},dst=/app/inner --config src=note,target=/app", "true")
@@ -63,7 +65,8 @@ def volumes_keep_their_content() -> None:
     run_task(mount, "echo mine >/kept/old")
     options = f"{mount} --secret src=word,target=/kept/old,uid=7,mode=0400 --config src=note,target=/kept/deep/new"
     for _ in range(2):
-        result = run_task(options, "cat /kept/old /kept/deep/new; stat -c %a,%u /kept/old; ! touch /kept/old 2>/dev/null")
+        result = run_task(
+            options, "cat /kept/old /kept/deep/new; stat -c %a,%u /kept/old; ! touch /kept/old 2>/dev/null")
         assert result.split() == ["sesame", "hello", "400,7"], result
     assert run_task(mount, "cat /kept/old /kept/deep/new") == "mine"
 

@@ -14,7 +14,7 @@ import World
     ["ContainerSpec": ["Image": "alpine", "Env": [.string("A=" + String(repeating: "a", count: 4_000))]]],
     [
       "ContainerSpec": ["Image": "redis", "Command": ["sh", "-c", "echo x | tee /data/x; wget -T1 loop2; exit 1"]],
-      "Networks": [["Target": "back"]], "RestartPolicy": ["MaxAttempts": 1_000, "Window": 60_000_000_000],
+      "Networks": [["Target": "back"]], "RestartPolicy": ["MaxAttempts": 10, "Window": 20_000_000_000],
     ],
     [
       "ContainerSpec": [

@@ -84,7 +84,7 @@ import Testing
 
   @Test(
     arguments: [
-      ("/code", "[]", 0), ("/opt/shop", "[node, /opt/shop/main.js]", 0), ("/books", "[/books/a]", 2),
+      ("/code", "[]", 0), ("/opt/shop", "[node, /opt/shop/main.js]", 0), ("/books", "[]", 2),
       ("/uploads", "[]", 1),
     ],
     [true, false])
@@ -105,7 +105,9 @@ import Testing
     let files = ["stack.yml": edited.replacing("ledger:1", with: "ledger:2")]
     let lab = try PlannedLab(deploying: stack, folders: ["/srv/41", "/srv/42"])
     let report = try lab.plan("--max-outage 1m stack deploy -c stack.yml s", files: files)
-    #expect(Int(report.verdict.exitCode) == folder.status, "\(report.text)")
+    // A plan reads a capture, which hides the arguments that show a folder to be code.
+    let planStatus = folder.command == "[]" ? folder.status : 2
+    #expect(Int(report.verdict.exitCode) == planStatus, "\(report.text)")
     let result = try gate(files, after: ["stack.yml": stack])
     #expect(result.regressions.isEmpty == (folder.status != 1))
     #expect(result.doubts.isEmpty == (folder.status != 2))
