@@ -27,12 +27,13 @@ assert not FILES.keys() & FAMILIES.keys(), "a file of the corpus has the name of
 
 def main() -> None:
     options = parse_options()
-    has_problems = False
-    for part in (run_corpus, run_families, run_with_engine):
-        for problem in part(options):
-            print(problem, flush=True)
-            has_problems = True
-    sys.exit(1 if has_problems else 0)
+    # Each part spends much of its time waiting for labs, so they run side by side.
+    with ThreadPoolExecutor() as pool:
+        results = pool.map(lambda part: list(part(options)), (run_corpus, run_families, run_with_engine))
+        problems = [problem for result in results for problem in result]
+    for problem in problems:
+        print(problem)
+    sys.exit(1 if problems else 0)
 
 
 def run_corpus(options: argparse.Namespace) -> Iterator[str]:
@@ -81,7 +82,7 @@ def run_families(options: argparse.Namespace) -> Iterator[str]:
         elif options.action == "record":
             generated.record(family, options.binary, options.release)
         elif options.action == "check":
-            yield from generated.check(family, options.binary, releases)
+            yield from generated.check(family, options.binary, releases, options.third)
         elif options.action == "compare":
             yield from generated.compare(family, options.binary, options.against, options.seeds)
         else:
@@ -118,6 +119,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--release", choices=RELEASES, help="the release to record, or the only one to check against")
     parser.add_argument("--against", type=program_path, help="for compare: the earlier binary")
     parser.add_argument("--seeds", type=seed_range, help="for compare and replay: a seed, or FIRST-LAST")
+    parser.add_argument("--third", action="store_true", help="for check: only the first third of each family")
     options = parser.parse_intermixed_args()
     takes_seeds = options.action in ("compare", "replay")
     known = ["generated", *FAMILIES, *([] if takes_seeds else FILES)]

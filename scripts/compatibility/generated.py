@@ -80,8 +80,13 @@ def read_recording(family: str, release: str) -> PassCounts:
     return {use.seed: counts[key] for key, use in uses.items()}
 
 
-def check(family: str, binary: Path, releases: list[str]) -> Iterator[str]:
-    return find_problems(family, binary, {release: read_recording(family, release) for release in releases})
+def check(family: str, binary: Path, releases: list[str], only_third: bool = False) -> Iterator[str]:
+    last_seed = FAMILIES[family].last_seed // (3 if only_third else 1)
+    released = {
+        release: {seed: count for seed, count in read_recording(family, release).items() if seed <= last_seed}
+        for release in releases
+    }
+    return find_problems(family, binary, released)
 
 
 def compare(family: str, binary: Path, earlier_binary: Path, seeds: range) -> Iterator[str]:
