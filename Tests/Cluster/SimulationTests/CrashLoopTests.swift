@@ -67,6 +67,8 @@ import World
     for (path, count) in leastCounts(in: &lab) {
       // A daemon's journal takes hours to reach its limit.
       if path.hasSuffix(".journal.entries") { continue }
+      // The number of a node's recent versions varies, and is checked. Their contents would multiply that variation.
+      if path.includes(".nodeVersions.chunks.value.node.") { continue }
       #expect(count < before[path, default: 0] + 200, "\(path)")
     }
     var persisted = PersistedWorld(nodeCount: 2)

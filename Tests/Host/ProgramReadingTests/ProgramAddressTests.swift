@@ -44,7 +44,7 @@ import Testing
     #expect(address("node a.js", ["a.js": server]) == "loopback 3000")
     #expect(address("node --env-file=settings a.js", ["a.js": server]) == "3000 or others")
     #expect(address("node a.js", ["a.js": "process.env.HOST = '::';\n" + server]) == "unread")
-    #expect(address("node a.js", ["a.js": "process.loadEnvFile();\n" + server]) == "3000 or others")
+    #expect(address("node a.js", ["a.js": "loadEnv();\n" + server]) == "3000 or others")
     #expect(address("node a.js", ["a.js": server + "app.listen(81)"]) == "loopback 3000 or others")
     #expect(address("sh run", ["run": "nginx\nnode a.js", "a.js": server]) == "loopback 3000 or others")
   }
