@@ -111,7 +111,7 @@ struct ControlCommandRunner {
     let begun = after.filter { !before.map(\.id).contains($0.id) }.map { fault in
       "\(fault.text). \(fault.timeLeft.isEmpty ? "Heal it" : "It heals by itself, or") with `\(typed("chaos")) heal \(fault.id)`."
     }
-    let canRewind = try subcommand.lab.existingLabFolder().readConfiguration().real == nil
+    let canRewind = try subcommand.lab.existingLabFolder().readConfiguration().canBeReplayed
     let once = "\(words.joined(separator: " ")) is done." + (canRewind ? " `\(typed("clock rewind"))` undoes it." : "")
     for line in (ended + begun).isEmpty ? [once] : ended + begun {
       CommandLineIO.writeError("In \(subcommand.lab.name): \(line)".printable)

@@ -171,7 +171,7 @@ package final class RunningLabBackend: ClusterBackend {
     if let hurry = fastForward, wall >= hurry.from || isPaused {
       if !scheduler.wakeup.waitUntilSignaled(atMost: min(pause, .milliseconds(4))) {
         advanceClockOneStep(atMost: min(pause, alarm.map { $0 - now } ?? pause))
-        if plan.real != nil { notifyWaitObserver(isWaitingForTimer: alarm != nil) }
+        if !plan.canSkipTime { notifyWaitObserver(isWaitingForTimer: alarm != nil) }
       }
       return
     }
@@ -192,7 +192,7 @@ package final class RunningLabBackend: ClusterBackend {
 
   private func advanceClockOneStep(atMost limit: Duration) {
     // Real containers cannot be fast-forwarded. While paused they never respond, so timeouts are shortened instead.
-    if plan.real != nil { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
+    if !plan.canSkipTime { return jumped += isPaused ? min(limit, .milliseconds(120)) : .zero }
     // Steps grow while a response is pending, so a fast one costs little virtual time, a slow one little wall time.
     let stride = Duration.milliseconds(min(250, 1 + (fastForward?.jumped.milliseconds ?? 0) / 3))
     let duration = min(limit, exchanges.contains { $0.end == nil } ? stride : .seconds(10))

@@ -38,7 +38,7 @@ public struct Explanation {
       simulation.world[simulation.world.laptop].clusterID == examiner.swarm
     {
       treat { Treatment(untried: $0.findings, because: "a copy of the lab runs no command on the laptop") }
-    } else if simulation.world.plan.engine.real == nil {
+    } else if simulation.world.canBeCopied {
       runQuotedCommands(in: simulation)
       var tester = RemedyTester(from: simulation, swarm: examiner.swarm, isLab: true, isCancelled: isCancelled)
       treatInLab(with: &tester)

@@ -24,7 +24,7 @@ package struct FollowedRequest {
   private let world: World
 
   package init(_ request: RequestToFollow, in simulation: Simulation) throws(RefusalError) {
-    guard simulation.world.plan.engine.real == nil else {
+    guard simulation.world.canBeCopied else {
       throw RefusalError(
         message: "a request is followed on a copy of the lab, and real containers do not run in a copy.")
     }

@@ -61,8 +61,7 @@ final class LabExaminer {
   /// `isOfInterest` says so.
   func diagnose(since start: Instant? = nil, isOfInterest: (String) -> Bool) -> Diagnosis {
     if let start { evidence.historyStart = Self.date(start) }
-    // Real containers do not run in a copy.
-    if evidence.source == .lab, copy.world.plan.engine.real == nil {
+    if evidence.source == .lab, copy.world.canBeCopied {
       observeListeningPorts()
       sendRequests(isOfInterest: isOfInterest)
     }

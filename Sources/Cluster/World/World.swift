@@ -59,6 +59,8 @@ public struct World: Sendable {
 
   /// The configuration that this simulation was created from, extended with the machines that were added later.
   public internal(set) var plan: WorldConfiguration
+  /// Whether a copy behaves as the original does. Real containers do not run in a copy.
+  package var canBeCopied: Bool { plan.engine.real == nil }
   /// The existing nodes, in the plan's order.
   public internal(set) var hosts: [HostID]
   /// The host ID of the simulated client machine, whose Docker engine runs the lab's machines as containers. It is

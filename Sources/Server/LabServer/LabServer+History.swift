@@ -15,7 +15,7 @@ import World
 extension LabServer {
   /// Starts taking snapshots for rewinds, unless the lab has real containers, which cannot be rewound.
   func enableRewind(in folder: LabFolder) {
-    guard real == nil, let store else { return }
+    guard plan.canBeReplayed, let store else { return }
     applyPendingInputs()
     rewinder = LabRewinder(store, world, folder) { [unowned self] in Array(replies.keys) }
   }

@@ -121,7 +121,7 @@ public struct LabServerMain: Sendable {
       plan: plan, world: lab.world, loop: loop, store: lab.store, lastRequest: lab.lastRequest)
     server.laptopFiles.attachToLab(in: folder, existingMountSources: lab.world.bindMountedHostPaths())
     if plan.isConfined { server.unreadLimit = StudentLimits.unreadBytes }
-    if plan.real == nil {
+    if plan.canBeCopied {
       server.exerciseChecks = SimulationCopyQueue(world: lab.world, loop: loop) { request, copy, _ in
         try checkExercise(request, copy, folder)
       }

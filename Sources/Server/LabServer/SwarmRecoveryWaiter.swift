@@ -46,7 +46,7 @@ struct SwarmRecoveryWaiter {
     // Until the agents report their tasks' status, the managers still consider the tasks running.
     advanceVirtualTime(.seconds(1))
     // Real containers start in real time, after the lab has opened.
-    if plan.real != nil { return }
+    guard plan.canSkipTime else { return }
     var oversized: [String] = []
     pollEndpoint(on: manager, path: "/v1.51/services?status=true") { services in
       let waiting = services.filter {

@@ -191,7 +191,7 @@ struct LabUpCommand: ParsableCommand {
     let lessonFile = try lesson.map { try LabFileLoader.readLesson($0, for: folder) }
     if source == nil, !foreground, folder.hasInterruptedSetup, let own = Lesson(of: folder), lessonFile ?? own == own {
       // A lab with real containers cannot be set aside, and one that was set aside is wanted as it is.
-      if try folder.readConfiguration().real == nil, !Files.exists(folder.replacedPath) {
+      if try folder.readConfiguration().canBeCopied, !Files.exists(folder.replacedPath) {
         CommandLineIO.writeError("The set-up of \(own.name) was interrupted, so the lab is made again.".printable)
         try RecreateLabCommand.recreateLab(folder, for: own)
         return ready(folder, try folder.readConfiguration(), true)

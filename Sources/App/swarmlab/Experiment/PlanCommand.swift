@@ -109,7 +109,7 @@ struct PlanCommand: ParsableCommand {
     // The time is read first, so that the journal has every input up to it.
     let status = try LabControlSocketClient(folder).get("/status")
     let configuration = try folder.readConfiguration()
-    guard configuration.real == nil, let now = Duration(parsing: (status["now"].string ?? "") + "s"),
+    guard configuration.canBeCopied, let now = Duration(parsing: (status["now"].string ?? "") + "s"),
       let replayed = try? replayJournal(in: folder, configuration: configuration, until: .zero + now)
     else { return try captureLab(named: folder.name, status: status) }
     let simulation = try replayed.adopting(imageLock: options.imageLock)

@@ -56,7 +56,7 @@ package struct ReplacedLabs: Sendable {
   {
     let restored = try id.map(folder(withID:))
     var name: String?
-    if lab.hasContent, !Files.exists(lab.unfinishedPath), (try? lab.readConfiguration())?.real == nil {
+    if lab.hasContent, !Files.exists(lab.unfinishedPath), (try? lab.readConfiguration())?.canBeCopied ?? true {
       _ = try lab.sockets.removeStaleSockets(for: lab)
       // Its record of the socket folder would lead to the sockets of the lab that takes its place.
       try Files.removeFile(lab.socketsPointerPath)

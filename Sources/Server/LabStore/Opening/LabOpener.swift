@@ -75,7 +75,8 @@ package struct LabOpener {
     let serverState = state.serverState
     let isCopy = Files.exists(folder.copiedPath)
     let limit = isCopy ? LabOpener.replayLimitOfCopy : LabOpener.replayLimit
-    if plan.real == nil, !serverState.isStopped, !serverState.hasGap, serverState.work < limit, folder.crashes.isEmpty {
+    if plan.canBeReplayed, !serverState.isStopped, !serverState.hasGap, serverState.work < limit, folder.crashes.isEmpty
+    {
       // Allow for a debug build that replays the history of an optimised one.
       CrashReporter.startHangWatchdog(cpuSecondsLimit: 10)
       defer { CrashReporter.startHangWatchdog(cpuSecondsLimit: 0) }

@@ -28,7 +28,7 @@ public struct SavedLab {
     else {
       throw SavedLabFile.damagedFileError(source: source, reason: "its lab.json or its disks are missing or wrong")
     }
-    if plan.real != nil { throw .refused("\(source) asks for real containers, which a saved lab cannot have.") }
+    if !plan.canBeCopied { throw .refused("\(source) asks for real containers, which a saved lab cannot have.") }
     self.files = files
     self.plan = plan
     self.plan.tlsSecret = LabConfiguration.generateTLSSecret()

@@ -29,7 +29,7 @@ final class AutomaticChecker {
   /// Runs until the process ends. No check starts while `isSuspended` returns true.
   func run(isSuspended: () -> Bool) {
     // Real containers cannot be copied.
-    guard session.backend.plan.real == nil else { return }
+    guard session.backend.plan.canBeCopied else { return }
     let scheduler = session.backend.scheduler
     var backoff: Int64 = 0
     while true {

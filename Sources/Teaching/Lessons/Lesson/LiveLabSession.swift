@@ -96,7 +96,7 @@ package final class LiveLabSession: LessonProgressStore {
   package func observeWaits(with observer: @escaping WaitObserver) { backend.waitObserver = observer }
 
   package func runOnCopy(_ commands: [TrialCommand]) throws(LabError) -> [TrialCommand.Outcome]? {
-    guard backend.plan.real == nil else { return nil }
+    guard backend.plan.canBeCopied else { return nil }
     let request: JSON = ["commands": .array(commands.map(\.json)), "nodes": .stringArray(backend.firstNodeNames)]
     let answer = backend.scheduler.runBlockingCall { [folder = backend.folder] in
       Result { () throws(LabError) in try LabControlSocketClient(folder).post("/check", request) }
