@@ -99,8 +99,8 @@ def processes():
     has(docker("run --rm -i busybox sh -c", "bc; echo no >&2; exit 3", text="2^70\n"), str(2**70), "no", "[exit 3]")
     has(docker("run --rm busybox nosuch"), "executable file not found", "[exit 127]")
     has(docker("run --rm --privileged busybox true"), "cannot have --privileged")
-    has(docker("run --rm -v /usr/share:/x busybox true"), "--share /usr/share")
-    has(docker(f"run --rm -v {lab.root}:/x busybox true"), "control of the real engine")
+    has(docker(f"run --rm -v {folder}:/x busybox true"), f"--share {folder}")
+    assert do(f"run --rm -v {lab.root}:/x busybox ls /x") == ""
     do("run -d --name one -e A=b -v kept:/v busybox sh -c", "trap 'echo bye $A; exit 7' TERM; touch /v/f; sleep 999 & wait")
     soon(lambda: docker("exec one ls /v"), "f")
     has(docker("exec -t one tty"), "/dev/pts/")

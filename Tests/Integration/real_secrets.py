@@ -47,7 +47,6 @@ def shared_files_keep_their_content() -> None:
         (shared, "/app", "/link"),
         (shared, "/app", "/app/alias"),
         (own, "/etc/own", "/etc/own"),
-        (own, "/var/run/own", "/run/own"),
         (shared, "/run/app", "/twice/app/own"),
         (shared, "/var/run/secrets", "/run/secrets/own"),
     ]:
@@ -56,7 +55,7 @@ def shared_files_keep_their_content() -> None:
         assert (result, own.read_text()) == ("sesame", "mine"), (mount, target, result)
     assert (shared / "alias").is_symlink()
     result = run_task(f"--mount type=bind,src={shared},dst=/app/inner --config src=note,target=/app", "true")
-    assert "is a folder" in result, result
+    assert "not a directory" in result, result
     assert own.read_text() == "mine"
 
 
@@ -77,9 +76,16 @@ def other_targets_work() -> None:
     assert run_task("--mount type=tmpfs,dst=/run --secret word", "cat /run/secrets/word") == "sesame"
 
 
+def secrets_are_read_only() -> None:
+    script = "cat /run/secrets/word; echo other >/run/secrets/word || echo refused"
+    for options in ["--secret word", "--secret word --read-only"]:
+        words = run_task(options, script).split()
+        assert "sesame" in words and "refused" in words, words
+
+
 def secrets_go_with_their_containers() -> None:
     deadline = time.monotonic() + 120
-    while any(volume["Name"].endswith("-secrets") for volume in engine.ask("GET", "/volumes")["Volumes"]):
+    while list(Path(engine.root).glob("data/volumes/*-disks/_data/secrets/*")):
         assert time.monotonic() < deadline
         time.sleep(0.3)
 
@@ -97,6 +103,7 @@ with Dockerd() as engine, tempfile.TemporaryDirectory() as folder:
         shared_files_keep_their_content()
         volumes_keep_their_content()
         other_targets_work()
+        secrets_are_read_only()
         secrets_go_with_their_containers()
     finally:
         lab.remove()

@@ -104,6 +104,10 @@ def check_monitoring_runs_as_model(lab, engine):
     wait_for(lambda: docker(lab, "service ls -f name=shop_exporter --format {{.Replicas}}"), lambda text: text == "2/2")
     assert "shop_exporter: runs as a model" in lab.verb("status")
     assert "exporter" not in str(engine.ask("GET", "/containers/json?all=1"))
+    task = docker(lab, "ps -qf name=shop_exporter")
+    metrics = docker(lab, f"exec {task} wget -qO- 127.0.0.1:9100/metrics").splitlines()
+    assert 'node_uname_info{nodename="manager1",sysname="Linux"} 1' in metrics, metrics
+    assert all(line.startswith("# ") or float(line.split()[1]) >= 0 for line in metrics), metrics
 
 
 def check_limits_of_socket(lab, engine):
@@ -111,9 +115,10 @@ def check_limits_of_socket(lab, engine):
     docker(lab, f"run -d --name agent --stop-signal KILL {mounts} busybox sleep 999", "worker1")
     agent = socket_in_container(engine, "agent")
     assert agent.ask("GET", "/info")[1]["Name"] == "worker1"
-    for settings in [{"Privileged": True}, {"NetworkMode": "host"}, {"Binds": [engine.root + ":/x"]}]:
+    for settings in [{"Privileged": True}, {"NetworkMode": "host"}]:
         _, made = agent.ask("POST", "/containers/create", {"Image": "busybox", "Cmd": ["true"], "HostConfig": settings})
         assert "cannot" in agent.ask("POST", f"/containers/{made['Id']}/start")[1]["message"]
+    assert docker(lab, f"run --rm -v {engine.root}:/x busybox ls /x", "worker1") == ""
     for path in ["/build?networkmode=host", "/images/load", "/images/create?fromSrc=-", "/grpc"]:
         assert socket_in_container(engine, "agent").ask("POST", path)[0] == 403
 

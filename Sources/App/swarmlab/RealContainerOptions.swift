@@ -30,7 +30,9 @@ struct RealContainerOptions: ParsableArguments {
       "The real engine, as a socket path, a tcp:// or ssh:// address or a context. (default: the one that docker uses)",
       valueName: "host"))
   var engine: String?
-  @Option(help: ArgumentHelp("Let real containers bind-mount this folder. Can be repeated.", valueName: "folder"))
+  @Option(
+    help: ArgumentHelp(
+      "Let real containers bind-mount this folder of your computer. Can be repeated.", valueName: "folder"))
   var share: [String] = []
 
   /// Whether `--containers` or `--real-image` is on the command line.
@@ -46,12 +48,14 @@ struct RealContainerOptions: ParsableArguments {
     if let tagged = realImage.first(where: { $0.split(separator: "/").last?.contains(":") ?? true }) {
       throw ValidationError("--real-image '\(tagged)': name a repository, without a tag.")
     }
-    if !areWanted, !share.isEmpty {
-      throw ValidationError("--share is for real containers: add --containers real.")
-    }
     if let folder = share.first(where: { !$0.hasPrefix("/") }) {
       throw ValidationError("--share \(folder): give an absolute path, such as \"$PWD\".")
     }
+  }
+
+  /// Throws if folders are shared with a lab that will have no real containers.
+  func requireRealContainersForShares() throws {
+    if !areWanted, !share.isEmpty { throw ValidationError("--share is for real containers: add --containers real.") }
   }
 
   /// Returns the real-container settings for the lab in this folder, or nil if the options do not ask for real
@@ -70,12 +74,16 @@ struct RealContainerOptions: ParsableArguments {
       owner: stored?.owner ?? RealContainerSettings.ownerID(of: folder.absolutePath))
     settings.verifiesTLS = endpoint.tls?.verifiesServer
     settings.tlsFolder = endpoint.tls?.folder
+    warnOfExposingShares(in: settings, of: folder)
+    return settings
+  }
+
+  func warnOfExposingShares(in settings: RealContainerSettings, of folder: LabFolder) {
     let binds = BindMountPolicy(settings, labSockets: folder.folders.socketFolders)
     for path in share where binds.pathExposesContainerEngine(path) {
       CommandLineIO.writeError(
         "--share \(path) would expose the real engine: containers can bind only those parts of it that do not.")
     }
-    return settings
   }
 
   private func resolveEngine(stored: RealContainerSettings?) throws(LabError) -> DockerEndpoint {

@@ -107,7 +107,8 @@ final class ReplayingCLIHost: CLIHost {
         .bytes(programEnvironment.read(resolveAgainstWorkingDirectory(path)))
       })
     else {
-      throw HostFileError(reason: isFolder(path) ? "is a directory" : "no such file or directory")
+      if isFolder(path) { throw HostFileError(reason: "is a directory") }
+      throw HostFileError(reason: storedMode(path) == nil ? "no such file or directory" : FileError.unloaded.message)
     }
     return bytes
   }
@@ -127,10 +128,15 @@ final class ReplayingCLIHost: CLIHost {
 
   func fileMode(_ path: String) -> UInt16? {
     if isFolder(path) { return 0o755 }
-    let result = replayOrRecordResult { .mode(programEnvironment.mode(resolveAgainstWorkingDirectory(path))) }
-    if case .mode(let mode?)? = result { return mode }
-    return fileExists(path) ? 0o644 : nil
+    return storedMode(path) ?? (fileExists(path) ? 0o644 : nil)
   }
+
+  /// An unloaded file has a mode, but no bytes.
+  private func storedMode(_ path: String) -> UInt16? {
+    let result = replayOrRecordResult { .mode(programEnvironment.mode(resolveAgainstWorkingDirectory(path))) }
+    return if case .mode(let mode)? = result { mode } else { nil }
+  }
+
   func setMode(of path: String, to mode: UInt16) throws(HostFileError) {}
 
   func fileExists(_ path: String) -> Bool {
@@ -139,7 +145,7 @@ final class ReplayingCLIHost: CLIHost {
     ) {
       return true
     }
-    return false
+    return storedMode(path) != nil
   }
 
   func isFolder(_ path: String) -> Bool { directoryEntries(in: path) != nil }

@@ -150,7 +150,7 @@ public struct BuildFileCopier: Sendable {
         try writeEntry(
           source.entryWithoutFollowingLink(below), to: FileTree.normalizedPath(destination + rest), in: &tree, at: now)
       }
-    case .file:
+    case .file, .unloaded:
       if let archive {
         if !tree.isDirectory(destination) { try makeDirectories(destination, in: &tree, at: now) }
         var unpacking = self
@@ -206,6 +206,7 @@ public struct BuildFileCopier: Sendable {
     case .link(let goal):
       if tree.entryWithoutFollowingLink(path) != nil { try tree.remove(path, recursive: true) }
       try tree.createSymlink(path, to: goal, at: entry.modified)
+    case .unloaded: throw .unloaded
     }
     if keepsOwners, owner == nil { return try tree.setOwner(of: path, user: entry.user, group: entry.group) }
     try setOwner(ofPath: path, in: &tree)
@@ -233,6 +234,7 @@ public struct BuildFileCopier: Sendable {
       case .file(let bytes):
         sha.update("file \(bytes.count)\n".utf8)
         sha.update(bytes)
+      case .unloaded(let size): sha.update("unloaded \(size)\n".utf8)
       }
     }
     return (isDirectory ? "dir:" : "file:") + hexText(sha.finalize())

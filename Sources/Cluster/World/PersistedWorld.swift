@@ -18,6 +18,7 @@ public struct PersistedWorld: Sendable {
   private(set) var outside = RegistryImageStore()
   private(set) var fleet = LabMachineInventory()
   private(set) var outsideFiles: FileTree = FileTree()
+  private(set) var realRecords: RealEngineRecords = RealEngineRecords()
   private var nodes: [PersistedNodeState]
 
   /// Creates the empty state of `count` new machines.
@@ -46,7 +47,7 @@ public struct PersistedWorld: Sendable {
     let touched = hosts.map { ($0, world[$0].persistedState) }
     return updateReturningEncodedDelta(
       time: world.now, faults: world.faults, externalRegistries: world.outside, inventory: world.fleet,
-      externalFiles: world.outsideFiles, disks: touched)
+      externalFiles: world.outsideFiles, realRecords: world.realRecords, disks: touched)
   }
 
   /// The binary encoding of the entire persisted state. It uses the same format as an incremental change record.
@@ -54,6 +55,7 @@ public struct PersistedWorld: Sendable {
     var blank = PersistedWorld(nodeCount: nodes.count)
     return blank.updateReturningEncodedDelta(
       time: now, faults: faults, externalRegistries: outside, inventory: fleet, externalFiles: outsideFiles,
+      realRecords: realRecords,
       disks: nodes.enumerated().map { (HostID($0), $1) })
   }
 
@@ -68,6 +70,7 @@ public struct PersistedWorld: Sendable {
   private mutating func updateReturningEncodedDelta(
     time: Instant, faults newFaults: ActiveFaultTable, externalRegistries newOutside: RegistryImageStore,
     inventory newFleet: LabMachineInventory, externalFiles newFiles: FileTree,
+    realRecords newRecords: RealEngineRecords,
     disks: [(host: HostID, disk: PersistedNodeState)]
   ) -> [[UInt8]] {
     var a = Archive()
@@ -92,9 +95,13 @@ public struct PersistedWorld: Sendable {
     if hasOtherFleet { fleet.archive(&a) }
     let oldFiles = outsideFiles
     outsideFiles = newFiles
-    if !newFiles.isUnmodifiedCopy(of: oldFiles), newFiles != oldFiles {
+    let hasOtherRecords = newRecords != realRecords
+    realRecords = newRecords
+    // The record ends after the last part that has changed.
+    if hasOtherRecords || !newFiles.isUnmodifiedCopy(of: oldFiles) && newFiles != oldFiles {
       outsideFiles.encodeOrDecodeChanges(&a, since: oldFiles)
     }
+    if hasOtherRecords { a.field(&realRecords) }
     return a.exactPieces
   }
 
@@ -120,6 +127,7 @@ public struct PersistedWorld: Sendable {
     a.field(&hasOtherFleet)
     if hasOtherFleet { fleet.archive(&a) }
     if !a.isAtEnd { outsideFiles.encodeOrDecodeChanges(&a, since: FileTree()) }
+    if !a.isAtEnd { a.field(&realRecords) }
     return a.isValid && a.isAtEnd
   }
 

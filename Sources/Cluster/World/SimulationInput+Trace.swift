@@ -1,5 +1,6 @@
 import Engine
 import EngineTypes
+import Shell
 import SimBase
 import SimKernel
 import SimSockets
@@ -98,6 +99,9 @@ extension RealDockerEngineEvent {
     case .image(let image, let name):
       hasher.mixEnumCase("image \(name)")
       hasher.mix(image.archived())
+    case .built(let image, let name):
+      hasher.mixEnumCase("built \(name)")
+      hasher.mix(image.archived())
     case .fetched(let call, let image):
       hasher.mixEnumCase("fetched \(call)")
       hasher.mix(image.archived())
@@ -119,6 +123,15 @@ extension RealDockerEngineEvent {
       hasher.mixEnumCase("talked")
       hasher.mix(process.archived())
       order.mix(into: &hasher)
+    // The response that a reply leads to is hashed as an output.
+    case .replied(let request, _): hasher.mixEnumCase("replied", values: request.number)
+    case .refreshedFiles(let container): hasher.mixEnumCase("refreshedFiles \(container)")
+    case .tookOver(let path):
+      hasher.mixEnumCase("tookOver")
+      hasher.mix(path.archived())
+    case .changedFiles(let fileSystem, let changes):
+      hasher.mixEnumCase("changedFiles")
+      hasher.mix(fileSystem.archived() + changes.archived())
     }
   }
 }

@@ -34,7 +34,8 @@ public enum SimulationInput: Sendable {
   /// engine.
   var host: HostID? {
     switch self {
-    case .request(_, let node, _), .real(let node, _): node
+    case .request(_, let node, _): node
+    case .real(let node, let report): report.isAboutStorage ? nil : node
     case .bytes, .closeWriting, .hangUp, .connect, .run, .fault, .daemon, .files: nil
     }
   }

@@ -66,6 +66,7 @@ extension World {
     // The container's earlier view would make the missing files look deleted by the machine.
     if let container { nodeSlots[laptop].node.mutateEngineWithoutEvents { $0.removeNodeFileCopy(of: container) } }
     mutateNodeAndScheduleEffects(host, cause: 0) { slot, _, _ in slot.node.wipeDisk() }
+    dropRealPaths(on: host)
     if let container { refreshNodeFiles(of: host, shownIn: container) }
   }
 

@@ -163,6 +163,7 @@ extension World {
   mutating func removeMachine(_ host: HostID) {
     switchOff(host, gracefully: false)
     nodeSlots[host].node.wipeDisk()
+    dropRealPaths(on: host)
     network.releaseAddress(of: host, ip: plan.nodes[host.index].ip)
     hosts.removeAll { $0 == host }
     fleet.gone.append(host)

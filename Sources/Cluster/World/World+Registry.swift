@@ -16,6 +16,7 @@ extension World {
       for call in drainRegistryCalls(of: host) {
         if call.listsPlatforms { announceArchitectures(to: host) }
         let reply = performRegistryCall(call, from: host)
+        if case .stored = reply { recordPush(of: call.reference) }
         if reply == .outsideLab, tryFetchImageViaRealDocker(call, from: host) { continue }
         let now = now
         withNodeThenFlushSocketOperations(host) { slot in

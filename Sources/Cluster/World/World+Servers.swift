@@ -24,6 +24,11 @@ extension World {
   mutating func connectStartingContainersToServers(on host: HostID) {
     for needs in nodeSlots[host].node.mutateEngineWithoutEvents({ $0.drainStartDependencies() }) {
       let (failure, delay) = connectToSharesAndLogCollector(needs, from: host)
+      let isReal = self[host].engine.runsOnRealDocker(needs.container)
+      if failure == nil, !isReal, !realPaths(shownIn: needs.container, on: host).isEmpty {
+        realActions.append((host, .refreshFiles(needs.container)))
+        continue
+      }
       let due = now + delay
       nodeSlots[host].node.mutateEngineWithoutEvents {
         $0.resumeStartAfterDependencyCheck(of: needs.container, failure: failure, at: due)
@@ -36,8 +41,11 @@ extension World {
       EngineError?, after: Duration
     )
   {
+    let isReal = self[host].engine.runsOnRealDocker(dependencies.container)
     for (volume, share) in dependencies.shares {
-      do { try mountShare(share, as: volume, on: host) } catch {
+      do {
+        try isReal ? locateShare(share, as: volume, on: host) : mountShare(share, as: volume, on: host)
+      } catch {
         return (self[host].engine.mountError(volume: volume, reason: error.reason), error.delay)
       }
     }

@@ -33,6 +33,16 @@ extension World {
     nodeSlots[host].node.mutateEngineWithoutEvents { $0[mountedShare: volume] = files }
   }
 
+  /// Finds the folder that a real container mounts for a share. It works on the server's own files, and needs no copy.
+  mutating func locateShare(_ share: NetworkFileShare, as volume: String, on host: HostID) throws(ServerConnectionError)
+  {
+    let server = try locateServer(share.server, from: host)
+    guard let folder = location(ofFolder: try resolveExportedSharePath(of: share, at: server), at: server) else {
+      throw ServerConnectionError(reason: "for a real container, the file server must keep this folder in a volume")
+    }
+    nodeSlots[host].node.mutateEngineWithoutEvents { $0.setFolder(folder, ofShareVolume: volume) }
+  }
+
   /// Uploads a node's writes on NFS and SMB volumes to the file servers, and fetches the servers' current files. A
   /// volume without local writes is skipped unless `fetching` is true.
   mutating func syncFileShareVolumes(of host: HostID, downloadingEvenIfUnmodified fetching: Bool) {

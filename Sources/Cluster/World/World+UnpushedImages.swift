@@ -14,8 +14,10 @@ import Workloads
 extension World {
   /// Returns the registry's refusal of a pull that nothing pushed can serve; nil if the image may be public.
   func refusalOfUnpushedImage(_ reference: ImageReference, for host: HostID) -> RegistryReply? {
+    if isOwnRealImageOfMachine(reference) { return reference.domain == "docker.io" ? .noSuchRepository : .absent }
     let library = self[host].engine.config.library.value
-    guard let tag = reference.tag, reference.digest == nil, self[host].engine.config.real == nil,
+    guard let tag = reference.tag, reference.digest == nil, !self[host].engine.fetchesFromRealDocker(reference),
+      self[host].engine.config.real == nil || host == laptop,
       !self[host].engine.config.behavesAsInFormat1, !library.hasPersona(for: reference),
       !library.isKnownToBeInRegistry(reference)
     else { return nil }

@@ -108,6 +108,7 @@ public struct World: Sendable {
   var shareMounts: [NetworkShareMount] = []
   private var hostsByRequest = SortedMap<RequestID, HostID>()
   private var outputs: [EngineResponsePart] = []
+  public internal(set) var realRecords: RealEngineRecords = RealEngineRecords()
   var realActions: [(host: HostID, order: RealDockerEngineRequest)] = []
   private var hasher = TraceHasher()
   /// A second hash of the simulation's inputs. It covers the input fields that the main trace hash, `hasher`, omits.
@@ -134,6 +135,8 @@ public struct World: Sendable {
       now = persisted.now
       outside = persisted.outside
       outsideFiles = persisted.outsideFiles
+      realRecords = persisted.realRecords
+      for case let node? in realRecords.paths.map(\.fileSystem.node) { shareRealLabFacts(with: HostID(node)) }
       for (container, host) in fleet.machines {
         moveOutdatedSwarmStateAside(of: host, in: container)
         refreshNodeFiles(of: host, shownIn: container)
@@ -180,7 +183,8 @@ public struct World: Sendable {
     engine.hostSubnets = node.subnet.map { [$0] } ?? []
     if host == laptop {
       engine.hostsMachines = true
-      engine.real = nil
+      if let real = engine.real, real != .all { engine.real = .noImage }
+      engine.hasOwnRealImages = true
       engine.machineAuthority = plan.authority ?? .seed(plan.seed)
       engine.preinstalledImages += (try? ImageReference(Engine.machineImage)).map { [$0] } ?? []
     }
@@ -287,6 +291,7 @@ public struct World: Sendable {
       let request = resolvingManagerNames(in: request, at: host)
       let routed = EngineRouter.route(request, serving: self[host].engine.config.daemon.apiVersions)
       if host == laptop { exposeDockerDataRoot(forCopyRequest: routed.call) }
+      if plan.engine.real != nil { shareRealLabFacts(with: host, for: id) }
       mutateNodeAndScheduleEffects(host, cause: 0) { slot, now, out in
         slot.service.beginRequest(id, request, routed: routed, on: &slot.node, at: now, into: &out)
       }

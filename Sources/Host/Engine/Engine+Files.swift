@@ -306,7 +306,8 @@ extension Engine {
   /// Populates an empty volume with the image's files at its mount point.
   private mutating func populateVolumeIfEmpty(_ mount: Mount, fromImageFiles files: FileTree, at now: Instant) {
     guard mount.kind == .volume, !mount.isNoCopy, mount.details.subpath.isEmpty,
-      sourceFilesIgnoringSubpath(of: mount) == FileTree()
+      // The copy of a real volume may be empty although the volume is not.
+      !realLab.realVolumes.contains(mount.source), sourceFilesIgnoringSubpath(of: mount) == FileTree()
     else { return }
     let tree = files.subtree(at: mount.target)
     if tree != FileTree() { setFiles(tree, ofVolume: mount.source, at: now) }

@@ -25,6 +25,7 @@ extension Engine {
         throw .sharesWithStopped(namespace: namespace, other.id)
       }
     }
+    if runsOnRealDocker(containerNumber) { return }  // The real engine has the files of its volumes.
     for mount in container.mounts
     where !mount.details.subpath.isEmpty && !sourceFilesIgnoringSubpath(of: mount).exists(mount.normalizedSubpath) {
       throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.normalizedSubpath)

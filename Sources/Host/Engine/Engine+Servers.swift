@@ -1,7 +1,7 @@
 import SimBase
 
 /// The log collector and network shares that a container needs in order to start. The cluster simulation (`World`)
-/// checks that they are reachable.
+/// checks that they are reachable. A simulated container may also need the files that real containers have written.
 public struct ContainerStartDependencies: Sendable {
   public let container: ContainerID
   public let collector: LogOrFileServerAddress?
@@ -17,10 +17,14 @@ extension Engine {
   }
 
   func startDependencies(of containerNumber: ContainerNumber) -> ContainerStartDependencies? {
-    guard isInLab, !runsOnRealDocker(containerNumber) else { return nil }
+    guard isInLab else { return nil }
     let container = disk.containers[existing: containerNumber]
-    let collector = LogOrFileServerAddress(
-      logDriver: container.host.value.logDriver, options: container.host.value.logOptions)
+    let isReal = runsOnRealDocker(containerNumber)
+    let host = container.host.value
+    // A real container's log is sent nowhere, which `status` reports.
+    let collector = isReal ? nil : LogOrFileServerAddress(logDriver: host.logDriver, options: host.logOptions)
+    let mayMountRealFiles =
+      config.real != nil && !isReal && !container.mounts.isEmpty && !isNodeContainer(containerNumber)
     let shares = container.mounts.compactMap { mount in
       if mount.kind == .volume, case .share(let share) = storage(ofVolume: mount.source) {
         (mount.source, share)
@@ -28,7 +32,7 @@ extension Engine {
         nil
       }
     }
-    return collector == nil && shares.isEmpty
+    return collector == nil && shares.isEmpty && !mayMountRealFiles
       ? nil : ContainerStartDependencies(container: container.id, collector: collector, shares: shares)
   }
 
@@ -36,6 +40,7 @@ extension Engine {
   /// nil, the container is scheduled to start. Otherwise the start is scheduled to fail with that error.
   public mutating func resumeStartAfterDependencyCheck(of id: ContainerID, failure: EngineError?, at instant: Instant) {
     guard let number = disk.numbers[id], case .starting? = memory.running[number]?.phase else { return }
+    if failure == nil, runsOnRealDocker(number) { return requestStartOnRealDocker(of: number) }
     let due = instant + randomDelay(config.costs.start) + startDelayFromBlockedGossip(of: number)
     memory.running.update(number) {
       $0.phase = .starting(due)

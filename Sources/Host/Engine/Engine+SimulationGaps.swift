@@ -127,9 +127,7 @@ extension Container {
     var texts = shownOnly.filter(\.isSet).map { "its \($0.name) are shown, and change nothing for its program" }
     if limitsSpeed { texts.append("CPU and I/O limits slow nothing down") }
     if host.memory > 0 { texts.append("a modelled server never reaches its memory limit; `chaos oom` does that") }
-    if !["json-file", "local", "none"].contains(host.logDriver) {
-      texts.append("its log is kept for `docker logs`, and not sent by \(host.logDriver)")
-    }
+    if let gap = host.logDriverGap { texts.append(gap) }
     if mounts.contains(where: { $0.kind == .bind && ($0.source + "/").hasPrefix("/var/lib/docker/") }) {
       texts.append("a bind mount of /var/lib/docker shows nothing of Docker's")
     }
@@ -158,6 +156,13 @@ extension Container {
       || [host.blockIO.readBytes, host.blockIO.writtenBytes, host.blockIO.reads, host.blockIO.writes].contains {
         $0?.isEmpty == false
       }
+  }
+}
+
+extension HostConfig {
+  var logDriverGap: String? {
+    if ["json-file", "local", "none"].contains(logDriver) { return nil }
+    return "its log is kept for `docker logs`, and not sent by \(logDriver)"
   }
 }
 

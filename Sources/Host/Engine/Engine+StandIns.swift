@@ -53,6 +53,7 @@ extension Engine {
     guard case .site(var site) = server else { return server }
     site.standIn = behavior ?? site.standIn
     site.container = identity(of: containerNumber)
+    if let metrics = metricsRoute(of: containerNumber) { site.routes.insert(metrics, at: 0) }
     return .site(site)
   }
 

@@ -68,10 +68,8 @@ extension Engine {
     var substitutionReason: String?
     do throws(EngineError) {
       try checkLinkedContainersAreReachable(of: containerNumber)
-      if !runsOnRealDocker(containerNumber) {
-        try mountVolumes(of: containerNumber)
-        createMissingBindSources(of: containerNumber, at: now)
-      }
+      try mountVolumes(of: containerNumber)
+      if !runsOnRealDocker(containerNumber) { createMissingBindSources(of: containerNumber, at: now) }
       try checkRuntimeSettings(of: containerNumber, at: now)
       if !runsOnRealDocker(containerNumber) {
         try checkMountPoints(of: containerNumber)
@@ -91,7 +89,7 @@ extension Engine {
       ? now + randomDelay(config.costs.start) + startDelayFromBlockedGossip(of: containerNumber) : .distantFuture
     memory.running[containerNumber] = RunningContainer(startingUntil: ready, launch: launch)
     memory.running[existing: containerNumber].substitutions.startReason = substitutionReason
-    if runsOnRealDocker(containerNumber) { requestStartOnRealDocker(of: containerNumber) }
+    if needs == nil, runsOnRealDocker(containerNumber) { requestStartOnRealDocker(of: containerNumber) }
     rescheduleContainerTimer(containerNumber)
   }
 

@@ -56,7 +56,8 @@ extension Engine {
   mutating func mountVolumes(of containerNumber: ContainerNumber) throws(EngineError) {
     for mount in disk.containers[existing: containerNumber].mounts where mount.kind == .volume {
       switch storage(ofVolume: mount.source) {
-      case .folder(let path) where !disk.hostPathExists(path):
+      // Only the real engine knows all folders that real containers have made.
+      case .folder(let path) where !disk.hostPathExists(path) && !runsOnRealDocker(containerNumber):
         throw mountError(volume: mount.source, reason: "no such file or directory")
       case .unmountable(let reason): throw mountError(volume: mount.source, reason: reason)
       case .memory where !isVolumeInUse(mount.source): memory.mountedFiles[mount.source] = FileTree()

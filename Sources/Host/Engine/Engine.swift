@@ -37,6 +37,8 @@ public struct Engine: Sendable {
   /// Whether gossip between this node and the other nodes is blocked. While it is blocked, the first container on each
   /// overlay network takes longer to start.
   public var isGossipBlocked = false
+  /// What the engine knows about the rest of a lab with real containers.
+  public var realLab: RealLabFacts = RealLabFacts()
   /// When the engine's machine was last switched on.
   public var machineBootedAt: Instant = .zero
   public var condition: ActiveMachineFaults = ActiveMachineFaults()

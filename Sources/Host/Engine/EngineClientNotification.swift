@@ -1,3 +1,4 @@
+import EngineTypes
 import Shell
 import SimBase
 import Workloads
@@ -23,6 +24,8 @@ public enum EngineClientNotification: Sendable, Equatable {
   case pushed(ImagePushID, EngineError?)
   /// A registry replied to a standalone request, one that is not part of an image pull or push.
   case registryReplied(RegistryRequestID, RegistryReply)
+  /// The real Docker engine has sent a part of its reply to an API request's call.
+  case realEngineReplied(RequestID, RealEngineReply)
   /// A container's main process started.
   case started(ContainerID)
   /// A container could not be started by its restart policy or by a restart request.

@@ -40,6 +40,8 @@ public struct EngineConfig: Sendable {
   public var commands = ContainerCommandProvider()
   /// Selects the containers that a real Docker engine runs; nil if there is no real engine.
   public var real: RealContainerSelector?
+  /// Whether a real image that is built or loaded here belongs to this engine alone until it is pushed.
+  public var hasOwnRealImages: Bool = false
   /// The `docker stop` timeout when neither the request nor the container specifies one.
   public var stopTimeout = Duration.seconds(10)
   /// Whether to reproduce the behaviour of early swarmlab versions. Labs saved by those versions (storage format 1)

@@ -12,6 +12,8 @@ extension FileTree {
     if let entry = entry(path), case .file(let bytes) = entry.content {
       try? tree.write(FileTree.singleFilePath, contents: bytes, mode: entry.mode, at: entry.modified)
       tree.copyPermissions(from: entry, to: FileTree.singleFilePath)
+    } else if let entry = entry(path), entry.isUnloaded {
+      tree.storeEntry(entry, at: FileTree.singleFilePath)
     } else if let entry = entry(path) {
       copyDirectoryContents(from: path, into: &tree, at: "/")
       tree.copyPermissions(from: entry, to: "/")
@@ -26,6 +28,7 @@ extension FileTree {
       try? write(path, contents: bytes, mode: entry.mode, at: entry.modified)
       return copyPermissions(from: entry, to: path)
     }
+    if let entry = tree.entry(FileTree.singleFilePath) { return storeEntry(entry, at: path) }
     if path != "/" { try? remove(path, recursive: true) }
     try? makeDirectory(path, createsParents: true, at: now)
     tree.copyDirectoryContents(from: "/", into: &self, at: path)
@@ -63,6 +66,7 @@ extension FileTree {
       switch entry.content {
       case .file(let bytes): try? tree.write(to, contents: bytes, mode: entry.mode, at: entry.modified)
       case .link(let goal): try? tree.createSymlink(to, to: goal, at: entry.modified)
+      case .unloaded: if let folder = tree.realPath(target) { tree.storeEntry(entry, at: folder + "/" + name) }
       case .directory:
         try? tree.makeDirectory(to, mode: entry.mode, at: entry.modified)
         copyDirectoryContents(from: from, into: &tree, at: to)

@@ -129,6 +129,7 @@ struct UploadedFiles: Archivable {
     case .directory: directory
     case .file(let bytes): "file " + hexText(SHA256.digest(bytes))
     case .link(let target): "link " + target
+    case .unloaded(let size): "unloaded \(size)"
     }
   }
 }

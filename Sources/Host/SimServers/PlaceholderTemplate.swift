@@ -77,7 +77,7 @@ public struct PlaceholderTemplate: Hashable, Sendable, ExpressibleByStringLitera
   }
 
   /// Creates a template that is literal text, without placeholders.
-  init(verbatim bytes: [UInt8]) { pieces = bytes.isEmpty ? [] : [.text(bytes)] }
+  package init(verbatim bytes: [UInt8]) { pieces = bytes.isEmpty ? [] : [.text(bytes)] }
 
   init(pieces: [TemplateSegment]) { self.pieces = pieces }
 

@@ -18,11 +18,10 @@ extension LabServer: HTTPService {
       handleControlRequest(request, from: connection)
       return
     }
-    routeToRealEngineOrSimulation(request, from: connection, on: node) { [self] in
-      let hidden = request.hidingRegistryLogins
-      real?.rememberLogin(of: request, hiddenIn: hidden)
-      submitEngineRequest(hidden, from: connection, to: node)
-    }
+    if trySubmitForRealEngine(request, from: connection, to: node) { return }
+    let hidden = request.hidingRegistryLogins
+    real?.rememberLogin(of: request, hiddenIn: hidden)
+    submitEngineRequest(hidden, from: connection, to: node)
   }
 
   private func submitEngineRequest(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
@@ -82,12 +81,12 @@ extension LabServer: HTTPService {
   }
 
   package func handleHijackedBytes(_ bytes: [UInt8], from connection: HTTPConnection) {
-    connection.receiver?.receive(bytes)
+    if let receiver = connection.receiver { return receiver.receive(bytes) }
     if let id = connection.request { submitInput(.bytes(id, bytes)) }
   }
 
   package func clientDidCloseWriteSide(of connection: HTTPConnection) {
-    connection.receiver?.close()
+    if let receiver = connection.receiver { return receiver.close() }
     if let id = connection.request { submitInput(.closeWriting(id)) }
   }
 

@@ -31,6 +31,7 @@ import World
 /// | `POST /select {"nodes":S}` | the `names` of the nodes that a selector matches |
 /// | `GET /unmodelled` | what is in use and not modelled |
 /// | `POST /conflicts` | the mounted files that both the user and the lab have changed, since the last such request, and the mounts that are out of date |
+/// | `POST /share {"folders":[…]}` | replaces the folders that real containers may bind |
 /// | `POST /stop` | writes the lab's state and ends the process |
 ///
 /// Errors are a status and `{"message":"…"}`, as in the Engine API. `CrossSiteRequestFilter` rejects requests from web pages.
@@ -52,7 +53,7 @@ extension LabServer: DashboardServerDelegate {
     case ("GET", "/machines"): sendJSONResponse(to: connection, body: machinesJSON)
     case ("POST", "/select"): sendNodes(matching: body["nodes"].string ?? "", to: connection)
     case ("GET", "/unmodelled"):
-      let gaps = world.unmodelledSettingDescriptions() + outdatedMounts
+      let gaps = world.unmodelledSettingDescriptions() + outdatedMounts + realFileGaps
       sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("notModelled", gaps) })
     case ("POST", "/conflicts"):
       let conflicts = laptopFiles.takeUnreported(of: world.uploadConflicts()) + outdatedMounts
@@ -86,6 +87,8 @@ extension LabServer: DashboardServerDelegate {
       handleChaosRequest(arguments: body["words"].array?.compactMap(\.string) ?? [], from: connection)
     case ("POST", "/run"): handleRunRequest(body: body, from: connection)
     case ("GET", "/files"), ("POST", "/files"): handleFilesRequest(request, from: connection)
+    case ("POST", "/share"):
+      handleShareRequest(folders: body["folders"].array?.compactMap(\.string) ?? [], from: connection)
     case ("POST", "/tls"): openTLSPort(ofNodeNamed: body["node"].string ?? "", replyingTo: connection)
     case ("POST", "/stop"):
       sendJSONResponse(to: connection, body: [0x7B, 0x7D, 0x0A])

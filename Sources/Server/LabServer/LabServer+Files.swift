@@ -16,6 +16,10 @@ extension LabServer {
     if request.method == "POST" {
       return applyFileChanges(toNode: node, encodedChanges: request.body, replyingTo: connection)
     }
+    afterRefreshingRealFiles(ofNode: node) { [self] in sendFiles(ofNode: node, for: request, to: connection) }
+  }
+
+  private func sendFiles(ofNode node: Int, for request: EngineRequest, to connection: HTTPConnection) {
     let shown = world.files(ofNode: node)
     let known = sentFiles[node].flatMap { $0.files.isUnmodifiedCopy(of: shown) ? $0.mark : nil }
     if known != nil, known == request.header("If-None-Match") {
@@ -35,9 +39,12 @@ extension LabServer {
     }
     rewinder?.recordUndoableChange(summary: "a change of files on \(machines[node].name)")
     applyInputImmediately(.files(node: node, changes))
-    if let error = persistStateReturningError(synced: true) {
-      return sendErrorResponse(to: connection, status: 500, message: "the files are changed, but \(error)")
+    sendFileWritesToRealEngine()
+    afterFileWritesReachRealEngine { [self] writeFailure in
+      if let error = persistStateReturningError(synced: true) ?? writeFailure {
+        return sendErrorResponse(to: connection, status: 500, message: "the files are changed, but \(error)")
+      }
+      sendJSONResponse(to: connection, body: encodeJSONObject { _ in })
     }
-    sendJSONResponse(to: connection, body: encodeJSONObject { _ in })
   }
 }

@@ -1,10 +1,13 @@
 import Engine
+import EngineAPI
 import EngineTypes
 import HTTP
 import LabStore
 import NIOCore
 import OSSupport
 import RealContainers
+import SimKernel
+import World
 
 /// Passes the simulation's actions for real containers to a `RealContainerRuntime`, and submits the
 /// runtime's reports as inputs.
@@ -14,14 +17,14 @@ extension LabServer {
     let server = NIOLoopBound(self, eventLoop: loop)
     let labSockets = (try? LabFolderLocator.current())?.socketFolders ?? []
     real = RealContainerRuntime(
-      engine, build: BuildVersion.identity, labSockets: labSockets, on: loop, log: { CurrentProcess.log($0) },
+      engine, for: self, build: BuildVersion.identity, labSockets: labSockets, on: loop,
+      log: { CurrentProcess.log($0) },
       openNodeSocket: { [loop] node in
         try await loop.submit { server.value.endpoints?.openContainerSocket(ofNode: node) }.get()?.get()
       },
       report: { [loop] node, report in
         loop.execute { server.value.enqueueInput(.real(node: node, report)) }
       })
-    real?.reportNewImagesToNodes(epoch: epoch) {}
   }
 
   /// Sends the nodes' pending container actions to the runtime for real containers. If the nodes have changed, their
@@ -30,55 +33,71 @@ extension LabServer {
     guard let real else { return }
     let actions = world.drainRealEngineActions()
     let mark = world.realNodesVersion &* 2 &+ (pace.isPaused ? 1 : 0)
-    if mark != realMark || actions.contains(where: { if case .start = $0.order { true } else { false } }) {
+    if mark != realMark || actions.contains(where: \.order.needsCurrentNodes) {
       realMark = mark
       real.updateNodes(world.realNodeSnapshots(isClockPaused: pace.isPaused))
     }
-    for (node, order) in actions { real.enqueueAction(order, fromNode: node) }
-  }
-
-  /// Forwards a request to the real Docker engine if only that engine can handle it. Otherwise, does any necessary
-  /// preparation on the real engine, and then calls `forwardToSimulation`.
-  func routeToRealEngineOrSimulation(
-    _ request: EngineRequest, from connection: HTTPConnection, on node: Int,
-    forwardToSimulation resume: @escaping () -> Void
-  ) {
-    guard let real, world.realEngineRouting(for: request, toNode: node) != nil else { return resume() }
-    let decide = NIOLoopBound(
-      { [self] in
-        processPendingWork()  // Accepts the images that were just reported.
-        applyRequestRouting(
-          world.realEngineRouting(for: request, toNode: node) ?? .simulate, using: real, for: connection, on: node,
-          forwardToSimulation: resume)
-      }, eventLoop: loop)
-    real.reportNewImagesToNodes(epoch: epoch) { [loop] in loop.execute { decide.value() } }
-  }
-
-  private func applyRequestRouting(
-    _ routing: RealEngineRequest.RoutingDecision, using runtime: RealContainerRuntime, for connection: HTTPConnection,
-    on node: Int,
-    forwardToSimulation resume: @escaping () -> Void
-  ) {
-    guard connection.isWaiting else { return }
-    switch routing {
-    case .refuse(let message): connection.sendErrorAndClose(status: 501, message: message)
-    case .simulate: resume()
-    case .hold(let image):
-      let resume = NIOLoopBound(resume, eventLoop: loop)
-      runtime.protectImageFromDeletion(image) { [loop] in loop.execute { resume.value() } }
-    case .pass(let passed) where connection.endpoint.isForRealContainers && passed.actsOutsideLab:
-      connection.sendErrorAndClose(
-        status: 403,
-        message: "a real container cannot build, load or import images, or log in to a registry, because that "
-          + "happens on the real engine and outside the lab: run the command in your own shell")
-    case .pass(let passed):
-      let (input, passage) = AsyncStream<[UInt8]>.makeStream()
-      connection.receiver = ({ passage.yield($0) }, { passage.finish() })
-      let connection = NIOLoopBound(connection, eventLoop: loop)
-      runtime.forwardRequest(passed, ofNode: node, input: input) { [loop] piece in
-        loop.submit { connection.value.tryWriteResponsePart(piece) }
+    sendFileWritesToRealEngine()
+    for (node, order) in actions {
+      if case .call(let id, .forward(let forwarded)) = order, case .connection(let connection)? = replies[id] {
+        forward(forwarded, as: id, ofNode: node, to: connection)
+      } else {
+        real.enqueueAction(order, fromNode: node)
       }
     }
+  }
+
+  /// Submits a request that the node will forward to the real engine. Returns false for any other request.
+  ///
+  /// The simulation gets it without its archive or password, so that neither reaches the journal.
+  func trySubmitForRealEngine(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) -> Bool {
+    guard real != nil, node < machines.count,
+      let forwarded = world.world.forwardedRequest(for: request, to: HostID(node))
+    else { return false }
+    var journaled = request.hidingRegistryLogins
+    if forwarded.hasClientsBody, forwarded.effect != .logsIn { journaled.body = [] }
+    let id = registerRequest(replyingTo: .connection(connection), engineRequest: request)
+    connection.request = id
+    withheldRequests[id] = request
+    submitInput(.request(id, node: node, journaled))
+    return true
+  }
+
+  /// Streams the real engine's response straight to a client. Only its end passes through the simulation.
+  private func forward(_ routed: ForwardedRequest, as id: RequestID, ofNode node: Int, to connection: HTTPConnection) {
+    if connection.endpoint.isForRealContainers, routed.actsOutsideLab {
+      connection.sendErrorAndClose(status: 403, message: RealEngineRouter.refusalToContainers)
+      return hangUp(id)
+    }
+    var forwarded = routed
+    if let original = withheldRequests.removeValue(forKey: id), forwarded.hasClientsBody {
+      forwarded.request.headers = original.headers
+      forwarded.request.body = original.body
+    }
+    let (input, passage) = AsyncStream<[UInt8]>.makeStream()
+    connection.receiver = ({ passage.yield($0) }, { passage.finish() })
+    let bound = NIOLoopBound((server: self, connection: connection), eventLoop: loop)
+    real?.forward(forwarded, as: id, ofNode: node, input: input) { [loop] reply in
+      loop.submit { bound.value.server.tryDeliver(reply, to: bound.value.connection, as: id, ofNode: node) }
+    }
+  }
+
+  /// Returns false if the client has disconnected.
+  private func tryDeliver(_ reply: RealEngineReply, to connection: HTTPConnection, as id: RequestID, ofNode node: Int)
+    -> Bool
+  {
+    guard connection.request == id else { return false }
+    switch reply {
+    case .head(let head): connection.beginStreaming(head)
+    case .bytes(let bytes): connection.sendChunk(bytes)
+    case .failure where !connection.isWaiting: connection.closeImmediately()
+    case .end, .failure: break
+    }
+    if reply.isLast {
+      connection.receiver.take()?.close()
+      enqueueInput(.real(node: node, .replied(id, reply)))
+    }
+    return true
   }
 
   /// Rejects a clock operation if the lab has real containers. Returns whether it rejected the request.
@@ -93,20 +112,34 @@ extension LabServer {
   }
 }
 
-extension HTTPConnection {
-  /// Writes part of the real engine's response. Returns false if the client has disconnected.
-  fileprivate func tryWriteResponsePart(_ part: RealEngineRequest.ResponsePart) -> Bool {
-    if receiver == nil { return false }
-    switch part {
-    case .head(let head): beginStreaming(head)
-    case .bytes(let bytes): sendChunk(bytes)
-    case .end:
-      receiver.take()?.close()
-      endStream()
-    case .failure(let why):
-      receiver.take()?.close()
-      if isWaiting { sendErrorAndClose(status: 500, message: why) } else { closeImmediately() }
+extension LabServer: RealContainerLab {
+  package var currentWorld: World { world.world }
+
+  package func apply(_ event: RealDockerEngineEvent) {
+    // An event about storage names its own machine.
+    applyInputImmediately(.real(node: 0, event))
+    processPendingWork()
+  }
+
+  package func persist() throws {
+    if let failure = persistStateReturningError(synced: true) { throw failure }
+  }
+}
+
+extension RealDockerEngineRequest {
+  fileprivate var needsCurrentNodes: Bool {
+    switch self {
+    case .start, .call(_, .forward): true
+    default: false
     }
-    return true
+  }
+}
+
+extension RealEngineReply {
+  fileprivate var isLast: Bool {
+    switch self {
+    case .end, .failure: true
+    case .head, .bytes: false
+    }
   }
 }

@@ -42,6 +42,9 @@ package final class LabServer {
   /// The runtime that runs containers on a real Docker engine, or nil if all containers are simulated.
   var real: RealContainerRuntime?
   var realMark: UInt64?
+  var realFileWrites: RealFileWrites = RealFileWrites()
+  /// The requests for the real engine as their clients sent them, until their nodes forward them.
+  var withheldRequests: [RequestID: EngineRequest] = [:]
   /// Answers `POST /sample`; nil unless the server runs in the background.
   var sampler: LabSampler?
   /// The lab's published ports on the user's machine, or nil until the listeners are bound.
@@ -187,7 +190,7 @@ package final class LabServer {
   }
 
   /// The current mapping from virtual instants to calendar dates.
-  var epoch: VirtualTimeEpoch { pace.currentEpoch(at: world.now(), clock: clock) }
+  package var epoch: VirtualTimeEpoch { pace.currentEpoch(at: world.now(), clock: clock) }
 
   // MARK: Inputs
 
@@ -328,13 +331,17 @@ package final class LabServer {
     }
     if kept.isEmpty { return }
     refreshPublishedPorts(beforeSending: kept)
-    persistInBackground { [self] failure in
-      let epoch = self.epoch
-      for output in kept {
-        let left = (heldOutputCounts[output.request] ?? 1) - 1
-        heldOutputCounts[output.request] = left == 0 ? nil : left
-        sendResponsePart(output, epoch: epoch, persistenceError: failure)
-      }
+    afterFileWritesReachRealEngine { [self] writeFailure in
+      persistInBackground { [self] failure in sendHeldOutputs(kept, persistenceError: failure ?? writeFailure) }
+    }
+  }
+
+  private func sendHeldOutputs(_ outputs: [EngineResponsePart], persistenceError failure: LabError?) {
+    let epoch = epoch
+    for output in outputs {
+      let left = (heldOutputCounts[output.request] ?? 1) - 1
+      heldOutputCounts[output.request] = left == 0 ? nil : left
+      sendResponsePart(output, epoch: epoch, persistenceError: failure)
     }
   }
 
@@ -401,6 +408,7 @@ package final class LabServer {
     replies[id] = nil
     changes.remove(id)
     pendingChanges[id] = nil
+    withheldRequests[id] = nil
   }
 
   /// Does the periodic work after each round of event processing. It answers finished `clock advance` and `wait`

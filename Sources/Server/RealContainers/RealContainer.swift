@@ -1,4 +1,3 @@
-import Archives
 import Engine
 import EngineTypes
 import SimBase
@@ -13,20 +12,20 @@ import SimBase
   unowned let runtime: RealContainerRuntime
   private let nodeNumber: Int
   private(set) var plan: RealContainerDesiredState
-  private(set) var plug: NetworkSidecar?
+  private(set) var sidecar: NetworkSidecar?
   /// The container's ID on the real Docker engine, or nil until it has been created or looked up.
   private(set) var realID: String?
-  private var plugID: String?
+  private var sidecarID: String?
   private var isRunning = false
   private var isPaused = false
   private var limits: JSON?
-  /// The read-only binds of the secrets and configs that lie in other mounts.
-  private var secretMounts: [Mount] = []
+  /// The container's mounts, from its creation or lookup until it is killed.
+  private(set) var mounts: ResolvedMounts?
+  /// Serialises pausing, and the requests that a pause would make fail.
+  let pauseQueue = SerialWorkQueue()
 
   var node: NodeStateForRealEngine { runtime.nodes[nodeNumber] }
   var name: String { engine.resourceName(for: id.short, onNode: node.name) }
-  /// The volume that holds the sources of `secretMounts`, if there are any.
-  var secretVolumeName: String { name + "-secrets" }
   private var engine: RealEngineClient { runtime.engine }
 
   init(_ plan: RealContainerDesiredState, on node: Int, _ runtime: RealContainerRuntime) {
@@ -43,7 +42,7 @@ import SimBase
   /// Applies the container's new desired state: its networks, pause state and resource limits.
   func applyDesiredState(_ plan: RealContainerDesiredState) {
     self.plan = plan
-    plug?.updateNetworkConfig(plan)
+    sidecar?.updateNetworkConfig(plan)
     if plan.run != nil { line.add { await self.applyPauseStateAndResourceLimits() } }
   }
 
@@ -51,8 +50,11 @@ import SimBase
     guard isRunning, let realID else { return }
     do {
       if isPaused != (node.isHalted || plan.container.state.status == .paused) {
-        try await engine.requestJSON(method: "POST", target: "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
-        isPaused.toggle()
+        try await pauseQueue.perform { [self] in
+          try await engine.requestJSON(
+            method: "POST", target: "/containers/\(realID)/\(isPaused ? "unpause" : "pause")")
+          isPaused.toggle()
+        }
       }
       if limits != plan.limits {
         limits = plan.limits
@@ -63,43 +65,58 @@ import SimBase
     }
   }
 
+  /// Runs `body` while none of the container's processes can run.
+  func whilePaused<Value: Sendable>(_ body: @escaping @RealContainerActor () async throws -> Value) async throws
+    -> Value
+  {
+    try await pauseQueue.perform { [self] in
+      guard isRunning, !isPaused, let realID else { return try await body() }
+      do { try await engine.requestJSON(method: "POST", target: "/containers/\(realID)/pause") } catch {
+        let state = try await engine.requestIgnoringNotFound(method: "GET", target: "/containers/\(realID)/json")?[
+          "State"]
+        if state?["Running"] == true { throw error }
+        return try await body()
+      }
+      let result = await Task { try await body() }.result
+      // This fails only for a container that has been killed meanwhile.
+      _ = try? await engine.requestJSON(method: "POST", target: "/containers/\(realID)/unpause")
+      return try result.get()
+    }
+  }
+
   // MARK: Running
 
   /// Starts the sidecar and the container, and returns the stream attached to the container's input and output.
   func start(as processID: RealProcessID) async throws -> DuplexStream {
-    if !plan.files.isEmpty { try await provideSecretsAndConfigs() }
-    let realID = try await createIfNeeded()
-    if let plugID {
-      let plug = NetworkSidecar(try await attachAndStart(plugID), of: self, run: processID)
-      self.plug = plug
-      try await plug.configureNetwork(plan)
+    // The sources of its mounts may have changed since it was created for a `docker cp`.
+    realID = nil
+    let (realID, mounts) = try await createIfNeeded()
+    if let sidecarID {
+      let sidecar = NetworkSidecar(
+        try await engine.attachAndStart(sidecarID, on: runtime.loop), of: self, run: processID)
+      self.sidecar = sidecar
+      try await sidecar.configureNetwork(plan)
     }
-    let connection = try await attachAndStart(realID)
-    isRunning = true
+    let connection = try await runtime.withMountsChecked(mounts) { [self] in
+      let connection = try await engine.attachAndStart(realID, on: runtime.loop)
+      isRunning = true
+      return connection
+    }
     sendReportToSimulation(.started(processID))
-    plug?.startForwarding()
+    sidecar?.startForwarding()
     await applyPauseStateAndResourceLimits()
-    return connection
-  }
-
-  private func attachAndStart(_ id: String) async throws -> DuplexStream {
-    let attach = EngineRequest("POST", "/containers/\(id)/attach?stream=1&stdin=1&stdout=1&stderr=1")
-    let connection = try await engine.openUpgradedConnection(attach, on: runtime.loop)
-    do { try await engine.requestJSON(method: "POST", target: "/containers/\(id)/start") } catch {
-      connection.close()
-      throw error
-    }
     return connection
   }
 
   /// Kills the container and its network sidecar. The next start looks both up again, because they may no longer exist
   /// on the real engine.
   func killWithSidecar() async {
-    plug?.close()
-    for id in [realID, plugID].compactMap(\.self) { await killContainer(withRealID: id) }
-    plug = nil
+    sidecar?.close()
+    for id in [realID, sidecarID].compactMap(\.self) { await killContainer(withRealID: id) }
+    sidecar = nil
     realID = nil
-    plugID = nil
+    mounts = nil
+    sidecarID = nil
     isRunning = false
     isPaused = false
   }
@@ -116,117 +133,96 @@ import SimBase
     }
   }
 
-  // MARK: Secrets and configs
-
-  private func provideSecretsAndConfigs() async throws {
-    let examinedID = try await createIfNeeded()
-    let placement = try await SecretPlacement(of: plan, inContainer: examinedID, on: engine)
-    if !placement.mounted.isEmpty {
-      secretMounts = try await storeInVolume(placement.mounted)
-      // Mounts are fixed at creation. A task's container starts only once, so this one has no work to lose.
-      try await engine.requestJSON(method: "DELETE", target: "/containers/\(examinedID)?v=1")
-      realID = nil
-    }
-    if !placement.copied.isEmpty { try await copy(placement.copied, into: createIfNeeded()) }
-  }
-
-  /// Stores files in a volume, through a container that never runs. Returns a bind of each to its target.
-  private func storeInVolume(_ files: [SecretOrConfigFile]) async throws -> [Mount] {
-    let holderID = try await findOrCreateContainer(named: secretVolumeName) {
-      let image = try await runtime.plugImage.findOrCreateImageID()
-      let mount: JSON = [
-        "Type": "volume", "Source": .string(secretVolumeName), "Target": "/secrets",
-        "VolumeOptions": ["Labels": engine.labels],
-      ]
-      return ["Image": .string(image), "Cmd": ["none"], "HostConfig": ["NetworkMode": "none", "Mounts": [mount]]]
-    }
-    let volume = try await engine.requestJSON(method: "GET", target: "/volumes/" + secretVolumeName)
-    guard let folder = volume["Mountpoint"].string, !folder.isEmpty else {
-      throw RealEngineError("the real engine names no folder for a volume: put secrets and configs outside mounts")
-    }
-    var stored = files
-    for index in stored.indices { stored[index].path = "/secrets/\(index)" }
-    try await copy(stored, into: holderID)
-    return files.enumerated().map { index, file in
-      var mount = Mount(.bind, source: "\(folder)/\(index)", target: file.path)
-      mount.isReadOnly = true
-      return mount
-    }
-  }
-
-  private func copy(_ files: [SecretOrConfigFile], into realID: String) async throws {
-    try await engine.send(EngineRequest("PUT", "/containers/\(realID)/archive?path=/", archive: TarArchive(of: files)))
-  }
-
   // MARK: Creation
 
-  /// Returns the container's ID on the real engine, creating the container if needed.
-  func createIfNeeded() async throws -> String {
+  /// Returns the container's ID on the real engine and its mounts, creating the container if needed.
+  func createIfNeeded() async throws -> (id: String, mounts: ResolvedMounts) {
+    if let realID, let mounts { return (realID, mounts) }
+    if let setting = plan.container.host.value.settingRefusedToRealContainers {
+      throw RealEngineError(RealContainerDesiredState.unsupportedOptionMessage(of: setting))
+    }
     try await runtime.lookForOwnContainer()
-    // Check on every use, since a link in a shared folder may have changed.
-    if let objection = plan.refusalReason(under: runtime.binds, on: node) { throw RealEngineError(objection) }
-    if let realID { return realID }
-    let needsSocket = plan.container.mounts.contains(where: \.isBindOfNodeSocket)
-    let nodeSocket = needsSocket ? try await runtime.nodeSocketOnEngine(nodeNumber) : nil
+    let resolved = try await resolveMounts()
     do {
-      let made = try await create(nodeSocket: nodeSocket)
-      realID = made
-      return made
+      let id = try await findOrCreate(with: resolved)
+      (realID, mounts) = (id, resolved)
+      return (id, resolved)
     } catch let error as RealEngineError where error.status == 400 {
-      guard let nodeSocket, "\(error)".contains(nodeSocket) else { throw error }
+      guard let socket = resolved.nodeSocket, "\(error)".contains(socket) else { throw error }
       throw RealEngineError(
-        "the real engine cannot see the node's Docker socket, \(nodeSocket): run swarmlab on the engine's machine, "
+        "the real engine cannot see the node's Docker socket, \(socket): run swarmlab on the engine's machine, "
           + "or keep this image simulated")
     }
   }
 
-  private func create(nodeSocket: String?) async throws -> String {
-    if plan.namespace == id {
-      plugID = try await findOrCreateContainer(named: name + "-plug") {
-        plan.sidecarCreateBody(image: try await runtime.plugImage.findOrCreateImageID())
-      }
-    }
-    guard let network = runtime.containers[plan.namespace]?.plugID else {
-      throw RealEngineError(
-        "a real container can share only another real container's network: put both on one network instead")
-    }
-    return try await findOrCreateContainer(named: name, nodeSocket: nodeSocket) {
-      if plan.image.hasPrefix("sha256:") {
-        try await runtime.images.protectImageFromDeletion(plan.image)
-      } else {
-        _ = try await runtime.images.fetchImage(ImageReference(plan.image), registryAuth: "")
-      }
-      limits = plan.limits
-      return plan.containerCreateBody(
-        for: engine, on: node, sidecarID: network, policy: runtime.binds, nodeSocket: nodeSocket,
-        secretMounts: secretMounts)
+  private func resolveMounts() async throws -> ResolvedMounts {
+    if plan.mounts.isEmpty, plan.files.isEmpty { return ResolvedMounts() }
+    return try await runtime.files.queue.perform { [self] in
+      try await runtime.files.writeChanges()
+      return try await MountResolver.resolve(plan, onNode: nodeNumber, in: runtime)
     }
   }
 
-  private func findOrCreateContainer(
-    named name: String, nodeSocket: String? = nil,
-    makeCreateRequest request: @RealContainerActor () async throws -> JSON
-  ) async throws
-    -> String
-  {
-    // If another owner's container has this name, the engine rejects the create request below.
-    if let found = try await engine.requestIgnoringNotFound(method: "GET", target: "/containers/\(name)/json"),
-      let id = found["Id"].string,
-      found["Config"]["Labels"][RealEngineClient.ownerLabel].string == engine.owner
-    {
-      if found["State"]["Running"] == true { await killContainer(withRealID: id) }
-      // The lab's sockets may have moved. An older build may even have bound the real engine's socket.
-      if let nodeSocket, found["Mounts"].array?.contains(where: { $0["Source"].string == nodeSocket }) != true {
-        throw RealEngineError("this container was created with another Docker socket: create it again")
-      }
+  private func findOrCreate(with mounts: ResolvedMounts) async throws -> String {
+    if plan.namespace == id { sidecarID = try await findOrCreateSidecar() }
+    guard let network = runtime.containers[plan.namespace]?.sidecarID else {
+      throw RealEngineError(
+        "a real container can share only another real container's network: put both on one network instead")
+    }
+    if let found = try await findContainer(named: name), let id = found["Id"].string {
+      try requireSameMounts(mounts, asIn: found)
       return id
     }
+    if plan.image.hasPrefix("sha256:") {
+      try await runtime.images.protectImageFromDeletion(plan.image)
+    } else {
+      _ = try await runtime.images.fetchImage(ImageReference(plan.image), registryAuth: "")
+    }
+    limits = plan.limits
+    // The engine mounts a volume already now, to fill it from the image.
+    return try await runtime.withMountsChecked(mounts) { [self] in
+      let body = plan.containerCreateBody(sidecarID: network, mounts: mounts)
+      return try await createContainer(
+        named: name, body: body, labels: [RealEngineClient.mountsLabel: .string(mounts.digest)])
+    }
+  }
+
+  private func findOrCreateSidecar() async throws -> String {
+    if let id = try await findContainer(named: name + "-plug")?["Id"].string { return id }
+    let body = plan.sidecarCreateBody(image: try await runtime.sidecarImage.findOrCreateImageID())
+    return try await createContainer(named: name + "-plug", body: body, labels: .object([]))
+  }
+
+  /// Mounts are fixed when a container is created.
+  private func requireSameMounts(_ mounts: ResolvedMounts, asIn found: JSON) throws {
+    // The lab's sockets may have moved. An older build may even have bound the real engine's socket.
+    if let socket = mounts.nodeSocket, found["Mounts"].array?.contains(where: { $0["Source"].string == socket }) != true
+    {
+      throw RealEngineError("this container was created with another Docker socket: create it again")
+    }
+    // The containers of 1.2 have no digest, and bind only shared folders.
+    if let digest = found["Config"]["Labels"][RealEngineClient.mountsLabel].string, digest != mounts.digest {
+      throw RealEngineError("a mount of this container leads elsewhere than when it was created: create it again")
+    }
+  }
+
+  /// Returns the description of a container of this lab, after killing it if it still runs.
+  private func findContainer(named name: String) async throws -> JSON? {
+    // If another owner's container has this name, the engine rejects the create request that follows.
+    guard let found = try await engine.requestIgnoringNotFound(method: "GET", target: "/containers/\(name)/json"),
+      found["Config"]["Labels"][RealEngineClient.ownerLabel].string == engine.owner, let id = found["Id"].string
+    else { return nil }
+    if found["State"]["Running"] == true { await killContainer(withRealID: id) }
+    return found
+  }
+
+  private func createContainer(named name: String, body: JSON, labels more: JSON) async throws -> String {
     let labels = engine.labels.addingFields(of: [
       RealEngineClient.containerLabel: .string(id.description), "swarmlab.node": .string(node.name),
       "swarmlab.name": .string(plan.container.name),
     ])
-    let made = try await engine.requestJSON(
-      method: "POST", target: "/containers/create?name=" + name, body: request().addingFields(of: ["Labels": labels]))
+    let request = body.addingFields(of: ["Labels": labels.addingFields(of: more)])
+    let made = try await engine.requestJSON(method: "POST", target: "/containers/create?name=" + name, body: request)
     return made["Id"].string ?? name
   }
 }

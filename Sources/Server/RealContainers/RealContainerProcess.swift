@@ -44,12 +44,16 @@ import Workloads
     if exec.isPrivileged {
       throw RealEngineError(RealContainerDesiredState.unsupportedOptionMessage(of: "--privileged"))
     }
-    let made = try await engine.requestJSON(
-      method: "POST", target: "/containers/\(container.createIfNeeded())/exec", body: request)
-    let path = "/exec/\(made["Id"].string ?? "")"
-    let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])
-    connection = try await engine.openUpgradedConnection(start, on: container.runtime.loop)
-    self.path = path
+    let (realID, mounts) = try await container.createIfNeeded()
+    // A write that fails is reported to its own client.
+    if !mounts.uses.isEmpty { try? await container.runtime.files.write() }
+    try await container.pauseQueue.perform { [self] in
+      let made = try await engine.requestJSON(method: "POST", target: "/containers/\(realID)/exec", body: request)
+      let path = "/exec/\(made["Id"].string ?? "")"
+      let start = EngineRequest("POST", path + "/start", json: ["Tty": .bool(exec.tty)])
+      connection = try await engine.openUpgradedConnection(start, on: container.runtime.loop)
+      self.path = path
+    }
   }
 
   func send(_ input: ProcessInput) {
@@ -99,6 +103,10 @@ import Workloads
       let shown = try await engine.requestJSON(method: "GET", target: path + "/json")
       let state = exec == nil ? shown["State"] : shown
       if state["Running"] == false, let code = state["ExitCode"].int {
+        // A shell that waits for this process reads its files next.
+        if container.mounts?.uses.contains(where: \.isWritable) == true {
+          await container.runtime.refreshFilesWithReaders()
+        }
         return container.sendReportToSimulation(
           .exited(id, code: Int32(clamping: code), isOutOfMemory: state["OOMKilled"] == true))
       }

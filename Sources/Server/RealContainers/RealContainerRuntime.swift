@@ -1,14 +1,20 @@
 import Engine
 import EngineTypes
+import NIOConcurrencyHelpers
 import NIOCore
+import Shell
 import SimBase
 import Workloads
+import World
 
 /// A copy of the state of a simulated node, limited to what is needed to run its containers on the real Docker engine.
 public struct NodeStateForRealEngine: Sendable {
   let name: String
   let address: IPv4Address?
   let isUp: Bool
+  /// Whether the node learns of all images of the real engine, without pulling them.
+  let seesAllImages: Bool
+  let files: FileTree
   let plans: [RealContainerDesiredState]
   let volumes: [Volume]
   /// Whether the node's processes are frozen, by a fault or because the clock is paused.
@@ -22,6 +28,8 @@ public struct NodeStateForRealEngine: Sendable {
     self.isHalted = isHalted
     self.isCut = isCut
     address = engine.config.address
+    seesAllImages = !engine.config.hasOwnRealImages
+    files = engine.machineFiles
     plans = engine.realPlans
     volumes = engine.volumes
   }
@@ -34,15 +42,23 @@ public struct NodeStateForRealEngine: Sendable {
 @RealContainerActor public final class RealContainerRuntime {
   let engine: RealEngineClient
   private(set) var binds: BindMountPolicy
-  let loop: any EventLoop
+  nonisolated let loop: any EventLoop
+  let lab: LabAccess
   let report: @Sendable (_ node: Int, RealDockerEngineEvent) -> Void
   let log: @Sendable (String) -> Void
   /// Returns the path of the socket at which a node serves its real containers; nil if the lab has no sockets.
   private let openNodeSocket: @Sendable (_ node: Int) async throws -> String?
   private var ownContainer: OwnContainer?
   private var hasLookedForOwnContainer: Bool = false
-  let plugImage: SidecarImage
+  let sidecarImage: SidecarImage
   private(set) lazy var images = RealImageCatalog(engine)
+  private(set) lazy var files = RealFileStore(
+    engine, sidecar: FileSidecar(engine, image: sidecarImage, on: loop), lab: lab, files: initialFiles.take() ?? [:])
+  private var initialFiles: SortedMap<LabFileSystem, FileTree>?
+  /// Why the simulation's copy of the real containers' files could not be refreshed; nil if it could.
+  package nonisolated let refreshFailure: NIOLockedValueBox<String?> = NIOLockedValueBox(nil)
+  /// The forwarded requests that have not ended.
+  var relays: [RequestID: RequestRelay] = [:]
   private(set) var nodes: [NodeStateForRealEngine] = []
   private(set) var containers: [ContainerID: RealContainer] = [:]
   private(set) var processes: [RealProcessID: RealContainerProcess] = [:]
@@ -52,7 +68,8 @@ public struct NodeStateForRealEngine: Sendable {
   /// The image pulls in progress, keyed first by node index and then by the ID of the call that requested the pull.
   private var fetching: [Int: [Int: ImageReference]] = [:]
   private var starting = 0
-  private var isClosed = false
+  private var hasBegun: Bool = false
+  private(set) var isClosed = false
   private let inbox = AsyncStream<@RealContainerActor () -> Void>.makeStream()
 
   /// The maximum number of concurrent container starts. More would only slow the engine down.
@@ -60,19 +77,22 @@ public struct NodeStateForRealEngine: Sendable {
 
   /// Creates a runtime that has no nodes yet. `build` identifies this build of swarmlab. `labSockets` lists the socket
   /// folders of all labs.
-  public nonisolated init(
-    _ engine: RealEngineClient, build: String, labSockets: [String], on loop: any EventLoop,
+  package nonisolated init(
+    _ engine: RealEngineClient, for lab: any RealContainerLab, build: String, labSockets: [String],
+    on loop: any EventLoop,
     log: @escaping @Sendable (String) -> Void,
     openNodeSocket: @escaping @Sendable (_ node: Int) async throws -> String?,
     report: @escaping @Sendable (_ node: Int, RealDockerEngineEvent) -> Void
   ) {
     self.engine = engine
     self.loop = loop
+    self.lab = LabAccess(lab, on: loop)
+    initialFiles = lab.currentWorld.copiesOfRealFiles
     self.log = log
     self.openNodeSocket = openNodeSocket
     self.report = report
     binds = BindMountPolicy(engine.settings, labSockets: labSockets)
-    plugImage = SidecarImage(engine, build: build)
+    sidecarImage = SidecarImage(engine, build: build)
     Task { @RealContainerActor in for await work in inbox.stream { work() } }
   }
 
@@ -89,19 +109,27 @@ public struct NodeStateForRealEngine: Sendable {
     enqueueWork { self.performAction(action, fromNode: node) }
   }
 
+  /// Lets containers that start from now on bind these folders of the engine's machine.
+  public nonisolated func setSharedFolders(_ folders: [String]) { enqueueWork { self.binds.shared = folders } }
+
   /// Stops all containers gracefully, and blocks until they have stopped.
   public nonisolated func stopAllContainers() throws(RealEngineError) {
     try runBlocking { [self] in
       isClosed = true
       // The engine finishes a request whose client has gone, so an object could appear after the lab is removed.
       for _ in 0..<300 where starting > 0 { await sleepFor(milliseconds: 50) }
-      try await engine.sendRequestForEachContainer(
-        in: engine.listLabContainers(), method: "POST", pathSuffix: "/stop?t=10")
+      await files.sidecar.close()
+      try await engine.stopLabContainers()
     }
   }
 
   private func reconcileContainers(with snapshots: [NodeStateForRealEngine]) {
-    if nodes.isEmpty { Task { await runCleanupLoop() } }
+    if !hasBegun {
+      hasBegun = true
+      Task { await runCleanupLoop() }
+      Task { await runRefreshLoop() }
+      Task { await reportImages() }
+    }
     let volumesBefore = volumeNames
     let before = containers
     nodes = snapshots
@@ -115,6 +143,7 @@ public struct NodeStateForRealEngine: Sendable {
     }
     // A node that crashes sends no actions, so end its processes here.
     for (id, process) in processes where containers[process.container.id]?.plan.run == nil { endProcess(id) }
+    for relay in relays.values where !nodes[relay.node].isUp { relay.cancel() }
     for (id, gone) in before where containers[id] == nil { gone.line.add { self.needsSweep = true } }
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
   }
@@ -126,9 +155,16 @@ public struct NodeStateForRealEngine: Sendable {
     case .start(let id, let container): startProcess(id, inContainer: container, execSpec: nil)
     case .exec(let id, let container, let spec): startProcess(id, inContainer: container, execSpec: spec)
     case .sendInput(let id, let input): processes[id]?.send(input)
-    case .deliverNetworkEvent(let id, let event): processes[id]?.container.plug?.deliver(event)
-    case .offerConnection(let id, let offer): processes[id]?.container.plug?.router.acceptIncomingConnection(offer)
+    case .deliverNetworkEvent(let id, let event): processes[id]?.container.sidecar?.deliver(event)
+    case .offerConnection(let id, let offer): processes[id]?.container.sidecar?.router.acceptIncomingConnection(offer)
     case .end(let id): endProcess(id)
+    case .call(let id, let call): perform(call, for: id, ofNode: node)
+    case .cancelCall(let id): relays[id]?.cancel()
+    case .refreshFiles(let container):
+      Task {
+        await refreshFiles(shownIn: container, onNode: node)
+        report(node, .refreshedFiles(container))
+      }
     }
   }
 
@@ -189,12 +225,15 @@ public struct NodeStateForRealEngine: Sendable {
   // MARK: Sweeping
 
   private var volumeNames: Set<String> {
-    Set(nodes.flatMap { node in node.volumes.map { engine.realVolumeName(of: $0, on: node.name) } })
+    Set(
+      nodes.flatMap { node in
+        node.volumes.map { engine.realVolumeName(of: $0.name, created: $0.created, on: node.name) }
+      })
   }
 
   private func runCleanupLoop() async {
     // Create the sidecar image now, so that the first container does not wait for it.
-    Task { try? await withConcurrentStartLimit { try await plugImage.findOrCreateImageID() } }
+    Task { try? await withConcurrentStartLimit { try await sidecarImage.findOrCreateImageID() } }
     var lastFailure = ""
     while !isClosed {
       do {
@@ -203,6 +242,8 @@ public struct NodeStateForRealEngine: Sendable {
         if lastFailure != "\(error)" { log("real containers cannot be removed yet: \(error)") }
         lastFailure = "\(error)"
         needsSweep = true
+        // Each try may create a container, so an engine that keeps failing is asked less often.
+        await sleepFor(milliseconds: 5_000)
       }
       await sleepFor(milliseconds: 500)
     }
@@ -212,6 +253,7 @@ public struct NodeStateForRealEngine: Sendable {
     needsSweep = false
     var strays: [JSON] = []
     for found in try await engine.listLabContainers() {
+      if found["Names"][0].string == "/" + files.sidecar.containerName { continue }
       let id = found["Labels"][RealEngineClient.containerLabel].string.flatMap { ContainerID($0) }
       guard let container = id.flatMap({ containers[$0] }) else {
         strays.append(found)
@@ -223,8 +265,14 @@ public struct NodeStateForRealEngine: Sendable {
     }
     try await engine.remove(containers: strays)
     let volumes = Set(try await engine.listLabVolumes())
-    for name in volumes.subtracting(volumeNames).subtracting(containers.values.map(\.secretVolumeName)) {
-      try await engine.requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name)
+    let strayVolumes = volumes.subtracting(volumeNames).subtracting([engine.diskVolumeName])
+    if strayVolumes.isEmpty, !volumes.contains(engine.diskVolumeName) { return }
+    try await files.queue.perform { [self] in
+      for name in strayVolumes {
+        try await files.sidecar.release(name)
+        try await engine.requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name)
+      }
+      if volumes.contains(engine.diskVolumeName), !isClosed { try await removeStraySecrets() }
     }
   }
 }

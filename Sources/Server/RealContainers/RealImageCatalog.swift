@@ -35,17 +35,21 @@ import Workloads
     held.insert(id)
   }
 
-  /// Marks these image names as not yet reported to the node, so that the next report includes them. A build or load
-  /// can then restore an image that the node had removed.
-  func includeInNextImageReport(_ names: [String], on node: Int) {
-    let names = Set(names.compactMap { try? ImageReference($0).withDefaultTag.familiar })
-    reportedIDs[node] = reportedIDs[node]?.filter { names.isEmpty ? $0.key != $0.value : !names.contains($0.key) }
+  /// Returns an image that a request has made, and its name, which is empty if `key` is an ID.
+  func madeImage(named key: String) async throws -> (image: Image, name: String)? {
+    let isID = key.hasPrefix("sha256:")
+    guard let name = isID ? "" : try? ImageReference(key).withDefaultTag.familiar,
+      let image = try await inspectImage(at: isID ? key : name, digest: nil)
+    else { return nil }
+    // Another node may build the same name next.
+    if engine.settings.keepsImagesPerNode, !isID { try await protectImageFromDeletion("sha256:\(image.id)") }
+    return (image, name)
   }
 
   /// Temporarily adds a node's image tags to the real engine while `body` runs a build or save. `body` receives the
   /// tags that already refer to other images on the real engine.
   func withTemporaryImageTags(
-    _ idsByName: [String: String], _ body: @RealContainerActor (_ conflicts: [String]) async throws -> Void
+    _ idsByName: SortedMap<String, String>, _ body: @RealContainerActor (_ conflicts: [String]) async throws -> Void
   ) async throws {
     aliasUsers += 1
     var failure: (any Error)?
@@ -75,7 +79,8 @@ import Workloads
   /// Reports to the nodes each image name that is new or now refers to another image.
   func reportImages(toNodes nodes: [Int], using report: @Sendable (Int, RealDockerEngineEvent) -> Void) async throws {
     let choice = engine.settings.choice
-    for row in try await engine.listAllImages() where row["Labels"][RealEngineClient.ownerLabel].isNull {
+    for row in try await engine.listAllImages() {
+      if row["Labels"][RealEngineClient.ownerLabel].string?.isEmpty == false { continue }
       guard let id = row["Id"].string else { continue }
       let names = RealEngineClient.userVisibleTags(of: row)
       let wanted = names.filter { (try? ImageReference($0)).map { choice.includes($0) } == true }
@@ -97,8 +102,10 @@ import Workloads
     else { return nil }
     // Reproducible builds are dated to the year 1 or 1970.
     let date = shown["Created"].string.flatMap { $0.hasPrefix("20") ? Timestamp(rfc3339: $0) : nil }
+    var config = ImageConfig(inspectOutput: shown["Config"]) ?? ImageConfig()
+    config.labels.removeAll { RealEngineClient.labelNames.contains($0.key) }
     return Image(
-      real: id, digest: digest ?? text, config: ImageConfig(inspectOutput: shown["Config"]) ?? ImageConfig(),
+      real: id, digest: digest ?? text, config: config,
       size: UInt64(clamping: shown["Size"].int ?? 0), created: epoch.instant(at: date ?? Timestamp(unixNanoseconds: 0)))
   }
 }

@@ -53,7 +53,7 @@ extension Agent {
       }
     case .logged(let container): publishNewLogLines(of: container, at: now, engine: engine, into: &out)
     case .pullProgressed, .pushed, .registryReplied, .stopped, .restarted, .output, .execStarted, .execOutput,
-      .execEnded, .eventsAdded, .shutDown:
+      .execEnded, .eventsAdded, .shutDown, .realEngineReplied:
       break
     }
   }

@@ -20,9 +20,10 @@ struct RealEngineSafetyTests {
   @Test("no shared folder exposes the engine's socket, and only a harmless --share is advised") func binds() throws {
     let found = try lines(
       of: """
-        ln -s ../engine share/data/link; up --share "$HOME/share" --share /var/run --share "$HOME/run"
-        try() { (docker run -d "$@" app 2>&1 || true) | grep -oE 'control of the real|--share [^`]*|options for|starts nothing'; }
-        for path in /var/run/docker.sock /run "$HOME/share" "$HOME/share/data/link" "$HOME/run/swarmlab/lab"; do
+        touch other/file; ln -s ../engine share/data/link
+        up --share "$HOME/share" --share /var/run --share "$HOME/run"
+        try() { (docker run -d "$@" app 2>&1 || true) | grep -oE 'control of the real|--share [^`]*|starts nothing'; }
+        for path in /var/run/docker.sock /var/run "$HOME/share" "$HOME/share/data/link" "$HOME/run/swarmlab/lab"; do
           try -v "$path:/x"
         done
         try --mount "type=bind,src=$HOME/share/engine/api,dst=/x"
@@ -33,8 +34,8 @@ struct RealEngineSafetyTests {
         """)
     // The usual path of the socket gives the container its node's socket.
     #expect(
-      found == ["starts nothing"] + Array(repeating: "control of the real", count: 5) + [
-        "options for", "--share /other", "starts nothing", "/run/swarmlab/lab/.node0.sock", "/share/data",
+      found == ["starts nothing"] + Array(repeating: "control of the real", count: 6) + [
+        "--share /other", "starts nothing", "/run/swarmlab/lab/.node0.sock", "/share/data",
       ])
   }
 
@@ -68,5 +69,19 @@ struct RealEngineSafetyTests {
         cmp good .docker/config.json; grep -c 'POST /auth' requests
         """)
     #expect(found == ["accepted", "refused", "refused", "refused", "refused", "refused", "4"])
+  }
+
+  @Test("a lab of format 7 opens with its nodes' files and images") func format7() throws {
+    let found = try lines(
+      of: """
+        mkdir -p "$SWARMLAB_HOME"
+        tar -C "$SWARMLAB_HOME" -xzf \(Command.repository)/Tests/Data/Released/RealContainers/format-7.tar.gz
+        sed -i "s|unix:///run/engine.sock|$DOCKER_HOST|" "$SWARMLAB_HOME"/lab/lab.json*
+        swarmlab up >&2
+        swarmlab exec manager1 sh -c 'cat /srv/site/index; stat -c %u:%g /srv/site/index'
+        swarmlab exec manager1 sh -c 'cd /var/lib/docker/volumes/data/_data; cat settings; stat -c %s table'
+        for node in manager1 worker1; do swarmlab exec $node docker images -q own:1 | wc -l; done
+        """)
+    #expect(found == ["page", "7:8", "small", "1073741824", "1", "0"])
   }
 }

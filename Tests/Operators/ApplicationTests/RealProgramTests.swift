@@ -79,7 +79,7 @@ import Testing
     let correction = try correct(calls: [("s_front", "s_ledger")], answersWithout: ["s_ledger": Self.unavailable])
     let plans = [correction.corrected]
     var report = ExperimentReport(plans: plans, results: TestExperiment.simulate(plans, seeds: [1])) { _, _ in "" }
-    report.addRealPrograms([correction], descriptions: [""])
+    report.addRealPrograms([correction], descriptions: [""], sharedFolders: [])
     let texts = [report.text, report.summary(width: 200), report.csv, report.json.text]
     let markups = [report.markdown, report.html, report.junit]
     for text in texts + markups {

@@ -13,8 +13,9 @@ import Testing
 
   @Test("a shared folder allows bind mounts of paths below it, but not of its siblings") func shared() {
     let paths = ["/srv/app", "/srv/app/x", "/srv/apple", "/srv", "/srv/app/../x"]
-    #expect(
-      paths.filter { policy(sharing: ["/srv/app/"]).refusalReason(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
+    let policy = policy(sharing: ["/srv/app/"])
+    #expect(paths.filter(policy.isShared) == ["/srv/app", "/srv/app/x", "/srv/app/../x"])
+    #expect(paths.filter { policy.refusalReason(toBind: $0) == nil } == ["/srv/app", "/srv/app/x"])
   }
 
   @Test(
@@ -26,7 +27,8 @@ import Testing
     ])
   func sockets(path: String) throws {
     for shared in [[], ["/"], [path]] {
-      #expect(try !#require(policy(sharing: shared).refusalReason(toBind: path)).message.contains("--share"))
+      #expect(try !#require(policy(sharing: shared).refusalReason(toBind: path)).contains("share"))
+      #expect(!policy(sharing: shared).isUsersOwnPath(path, whenRemote: true))
     }
   }
 
@@ -41,6 +43,6 @@ import Testing
     }
     let policy = policy(sharing: [root + "/share"], host: "unix://\(root)/alias/api")
     let verdicts = ["engine", "share/up", "share/out", "share/in"].map { policy.refusalReason(toBind: "\(root)/\($0)") }
-    #expect(verdicts.map(\.?.isFinal) == [true, true, false, nil])
+    #expect(verdicts.map { $0?.contains("control of the real engine") } == [true, true, false, nil])
   }
 }

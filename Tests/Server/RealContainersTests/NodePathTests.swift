@@ -1,7 +1,7 @@
 import Crypto
 import Engine
 import EngineTypes
-import LabStore
+import Shell
 import SimBase
 import Testing
 import Workloads
@@ -10,13 +10,6 @@ import Workloads
 
 /// What a real container gets when it binds a path of its node.
 @Suite struct NodePathTests {
-  private func realMount(of source: String, sharing shared: [String], nodeSocket: String? = "/labs/node.sock") -> Mount
-  {
-    let settings = RealContainerSettings(host: "unix:///var/run/docker.sock", choice: .all, shared: shared, owner: "")
-    return Mount(.bind, source: source, target: "/x")
-      .replacingNodePath(under: BindMountPolicy(settings, labSockets: ["/labs"]), nodeSocket: nodeSocket)
-  }
-
   private func engine(runningContainerThatBinds source: String) throws -> Engine {
     var engine = Engine(hostname: "node", rng: SeededRNG(seed: 1, label: "test"))
     var out = Outbox<EngineClientNotification>()
@@ -34,18 +27,19 @@ import Workloads
   }
 
   @Test(
-    "the Docker socket is the node's and never the real engine's, whatever is shared",
+    "the Docker socket is the node's, however its path is written",
     arguments: ["/var/run/docker.sock", "/run/docker.sock", "//var/run/./docker.sock/"])
-  func socket(path: String) {
-    #expect(realMount(of: path, sharing: ["/", path]).source == "/labs/node.sock")
-    #expect(realMount(of: path, sharing: ["/", path], nodeSocket: nil).kind == .tmpfs)
-  }
+  func socket(path: String) { #expect(Mount(.bind, source: path, target: "/x").isBindOfNodeSocket) }
 
-  @Test("the node's logs and volumes are an empty folder unless they are shared")
-  func nodeData() {
-    #expect(realMount(of: "/var/lib/docker/volumes", sharing: []).kind == .tmpfs)
-    #expect(realMount(of: "/var/log", sharing: []).kind == .tmpfs)
-    #expect(realMount(of: "/var/log", sharing: ["/var/log"]).source == "/var/log")
+  @Test("a system path is left out only while the node has nothing of the user's there") func sketchedPaths() throws {
+    var files = Engine.freshMachineFiles
+    func leftOut() -> [String] {
+      ["/dev/urandom", "/etc/ssl/certs", "/usr/share/zoneinfo/Asia/Seoul", "/etc/localtime", "/etc", "/developer"]
+        .filter { Mount(.bind, source: $0, target: "/x").isBindOfSketchedPath(in: files) }
+    }
+    #expect(leftOut() == ["/dev/urandom", "/etc/ssl/certs", "/usr/share/zoneinfo/Asia/Seoul"])
+    try files.write("/etc/ssl/certs/own.pem", contents: [1], at: .zero)
+    #expect(leftOut() == ["/dev/urandom", "/usr/share/zoneinfo/Asia/Seoul"])
   }
 
   @Test(

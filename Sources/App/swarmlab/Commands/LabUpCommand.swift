@@ -20,7 +20,8 @@ struct LabUpCommand: ParsableCommand {
     commandName: "up", abstract: "Create and start a lab, or start a stopped one again.",
     discussion: """
       By default the lab is a swarm of 1 manager and 3 workers. With --bare the nodes are in no swarm, so that you can run \
-      `docker swarm init` and `join` yourself. Asking a running lab for more managers or workers adds them.
+      `docker swarm init` and `join` yourself. Asking a running lab for more managers, workers or shared folders \
+      adds them.
 
       Examples:
         swarmlab up --managers 3 --workers 2
@@ -30,6 +31,11 @@ struct LabUpCommand: ParsableCommand {
         swarmlab up --listen 0.0.0.0 --docker-port 2376
         swarmlab up --engine-version 29 --memory 4G --arch worker3:arm64
       """)
+
+  enum ImageScope: String, ExpressibleByArgument, CaseIterable {
+    case shared
+    case perNode = "per-node"
+  }
 
   @OptionGroup var lab: LabNameOption
   @Option(parsing: .unconditional, help: "The number of managers, named manager1, manager2 and so on.") var managers:
@@ -58,6 +64,12 @@ struct LabUpCommand: ParsableCommand {
   var from: String?
   @OptionGroup(title: "Image options") var images: SimulatedImageOptions
   @OptionGroup(title: "Real container options") var real: RealContainerOptions
+  @Option(
+    name: .customLong("images"),
+    help: ArgumentHelp(
+      "With real containers: `shared` gives a built image to all nodes. With `per-node`, it stays on its node until it "
+        + "is pushed, as in a real swarm. (default: shared)", valueName: "scope"))
+  var imageScope: ImageScope?
   @Option(parsing: .unconditional, help: "The random seed, 0 or more. (default: a random one, which is printed)")
   var seed: UInt64?
   @Option(parsing: .unconditional, help: "The clock's speed, in virtual seconds per real second.") var speed: Double?
@@ -103,6 +115,12 @@ struct LabUpCommand: ParsableCommand {
         "To copy that swarm, run `swarmlab capture --context \(context.shellWord) swarm.json`, and then "
           + "`swarmlab up --from swarm.json`. Here --context needs --containers real, which starts the lab's "
           + "containers on that engine.")
+    }
+    if imageScope != nil, !real.areWanted {
+      throw ValidationError("--images is for real containers: add --containers real.")
+    }
+    if (try? lab.labFolder().readConfiguration())?.real == nil || real.containers == .simulated {
+      try real.requireRealContainersForShares()
     }
     if let speed, speed != 1, real.areWanted {
       throw ValidationError("--speed \(speed): real containers run in real time; leave out one of the two.")
@@ -187,7 +205,11 @@ struct LabUpCommand: ParsableCommand {
     try folder.folders.createDirectories()
     try ReplacedLabs.revealHiddenLabs(among: folder.folders)
     folder.waitUntilStopped()
-    if folder.isRunning, managers != nil || workers != nil, try tryAddMissingNodes(folder) { return }
+    if folder.isRunning {
+      let hasShared = try tryAddSharedFolders(folder)
+      let hasGrown = try (managers != nil || workers != nil) && tryAddMissingNodes(folder)
+      if hasShared || hasGrown { return }
+    }
     let lessonFile = try lesson.map { try LabFileLoader.readLesson($0, for: folder) }
     if source == nil, !foreground, folder.hasInterruptedSetup, let own = Lesson(of: folder), lessonFile ?? own == own {
       // A lab with real containers cannot be set aside, and one that was set aside is wanted as it is.
@@ -227,6 +249,7 @@ struct LabUpCommand: ParsableCommand {
       do throws(RealEngineError) { try plan.realEngine?.checkCompatibility() } catch {
         throw LabError.refused("\(error).")
       }
+      if !isNew { _ = try tryAddSharedFolders(folder) }
       if !isNew { LessonLabNameOption.repairStoredLesson(in: folder) }
       try lessonFile?.save(in: folder)
       try source?.write(folder, plan)
@@ -258,6 +281,15 @@ struct LabUpCommand: ParsableCommand {
   }
 
   private static func randomSeed() -> UInt64 { UInt64.random(in: 1...999_999_999) }
+
+  /// Adds the folders of `--share` to an existing lab. Returns whether any was new.
+  private func tryAddSharedFolders(_ folder: LabFolder) throws -> Bool {
+    guard let adder = SharedFolderAdder(folder, options: real), !adder.newFolders.isEmpty else { return false }
+    if lesson == nil { try requireLabMatchesOptions(folder, configuration: folder.readConfiguration(), for: nil) }
+    try adder.addFolders()
+    printRemark("Lab \(folder.name) now shares \(adder.newFolders.joined(separator: ", ")).".printable)
+    return true
+  }
 
   /// Adds nodes until the lab has the requested `--managers` and `--workers`. Returns whether any node was added.
   private func tryAddMissingNodes(_ folder: LabFolder) throws -> Bool {
@@ -372,9 +404,12 @@ struct LabUpCommand: ParsableCommand {
     let others = try file.map { try ComposeLab(at: $0).machines.filter { $0.entryScript == nil }.map(\.name) }
     let lacksScriptedNodes = others?.count != requested.nodes.count && others == existing.nodes.map(\.name)
     let hasSameNodes = existing.nodes == requested.nodes || isOfEarlierReading || lacksScriptedNodes
+    // Shared folders are added to those that the lab has.
+    var real = requested.real
+    real?.shared = existing.real?.shared ?? []
     return hasSameNodes && existing.managers == requested.managers
       && existing.catalog == catalog
-      && existing.real == requested.real && existing.machineDefaults == requested.machineDefaults
+      && existing.real == real && existing.machineDefaults == requested.machineDefaults
   }
 
   /// Builds a new lab's configuration from the command-line options, a Compose file or a lesson.
@@ -409,6 +444,7 @@ struct LabUpCommand: ParsableCommand {
       catalog: try lessonFile.map { try images.loadPersonaCatalog(of: $0.document, in: $0.path) }
         ?? images.loadPersonaCatalog(),
       real: try real.makeRealEngineSettings(for: folder))
+    plan.real?.keepsImagesPerNode = imageScope == .perNode
     plan.isComposed = file != nil
     plan.machineDefaults = lessonFile?.document.machineDefaults ?? DaemonFlags()
     guard machines.areGiven else { return plan }

@@ -2,6 +2,8 @@ import ArgumentParser
 import ClusterControl
 import LabClient
 import LabStore
+import OSSupport
+import RealContainers
 
 /// Stops a lab's server, and keeps the lab's data.
 struct StopLabCommand: ParsableCommand {
@@ -14,8 +16,16 @@ struct StopLabCommand: ParsableCommand {
 
   func run() throws {
     let folder = try lab.existingLabFolder()
-    try folder.stop()
+    if folder.holder != nil || !stopProgramsOfKilledServer(in: folder) { try folder.stop() }
     CommandLineIO.printLine(
       "Lab \(folder.name) is stopped. `\(CommandLineIO.program) up\(lab.nameArgument)` starts it again.")
+  }
+
+  /// Real containers outlive a server that was killed. Returns whether any was still running.
+  private func stopProgramsOfKilledServer(in folder: LabFolder) -> Bool {
+    do { return try folder.readConfiguration().realEngine?.stopLeftoverContainers() ?? false } catch {
+      CommandLineIO.writeError("swarmlab: its real containers may still be running: \(error)")
+      return false
+    }
   }
 }

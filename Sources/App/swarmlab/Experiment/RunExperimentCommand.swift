@@ -71,6 +71,7 @@ struct RunExperimentCommand: ParsableCommand {
   private var sourceContext: String? { real.areWanted ? nil : real.engine }
 
   func validate() throws {
+    try real.requireRealContainersForShares()
     if sourceContext != nil, command.options.from != nil || backend.backend != nil {
       throw ValidationError("Give one of --context, --from and --backend.")
     }

@@ -44,7 +44,9 @@ struct TemporaryRealContainerLab {
   }
 
   func makeExperiment() -> RealContainerExperiment {
-    RealContainerExperiment(engineHost: settings.host, withLab: run) { CommandLineIO.writeError($0.printable) }
+    RealContainerExperiment(engineHost: settings.host, sharedFolders: settings.shared, withLab: run) {
+      CommandLineIO.writeError($0.printable)
+    }
   }
 
   private func run(

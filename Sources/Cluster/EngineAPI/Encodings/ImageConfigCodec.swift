@@ -66,7 +66,7 @@ extension Image {
 extension JSONWriter {
   /// Writes the `config` object of an image's config document. The object has the same fields as a container's config,
   /// although images use few of them.
-  fileprivate mutating func writeImageConfigObject(_ config: ImageConfig) {
+  mutating func writeImageConfigObject(_ config: ImageConfig) {
     for key in ["Hostname", "Domainname"] as [StaticString] { field(key, "") }
     field("User", config.user)
     for key in ["AttachStdin", "AttachStdout", "AttachStderr"] as [StaticString] { field(key, false) }

@@ -2,6 +2,7 @@ import Engine
 import EngineTypes
 import SimBase
 import SwarmManager
+import SwarmModel
 import SwarmNode
 
 /// A control API request in progress, which the node passes to the leader.
@@ -35,7 +36,26 @@ struct ControlAPIOperation: PendingAPIOperation {
     _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
     guard case .completion(let completion) = operationEvent else { return }
-    context.respond(SimulatedAPIResponse(completion.controlResult, as: shape))
+    let result = completion.controlResult.map { addingWarnings(to: $0, in: node.engine.realLab) }
+    context.respond(SimulatedAPIResponse(result, as: shape))
+  }
+
+  /// Warns if a service gets an image that the nodes of a real swarm would lack.
+  private func addingWarnings(to reply: ControlAPIReply, in lab: RealLabFacts) -> ControlAPIReply {
+    switch (request, reply) {
+    case (.createService(let submission), .created(let id, let warnings)):
+      .created(id: id, warnings: warnings + lab.warnings(about: submission.spec))
+    case (.updateService(_, let update), .serviceUpdated(let warnings)):
+      .serviceUpdated(warnings: warnings + lab.warnings(about: update.submission.spec))
+    default: reply
+    }
+  }
+}
+
+extension RealLabFacts {
+  fileprivate func warnings(about spec: ServiceSpec) -> [String] {
+    guard !unpushedImages.isEmpty, let image = spec.task.container?.image else { return [] }
+    return warning(aboutImage: image).map { ["swarmlab: \($0)."] } ?? []
   }
 }
 

@@ -47,7 +47,10 @@ public struct EngineAPIServer: Sendable {
     }
     let routed = routed ?? EngineRouter.route(request, serving: node.engine.config.daemon.apiVersions)
     var context = APIResponseWriter(id: id, now: now, engineVersion: node.engine.dockerVersion)
-    switch EngineAPIServer.dispatchCall(routed, request: request, on: &node, at: now) {
+    let real = node.engine.config.real == nil ? nil : RealEngineOperation(id, request, routed: routed, on: node.engine)
+    switch real.map(ResponseOrPendingOperation.operation)
+      ?? Self.dispatchCall(routed, request: request, on: &node, at: now)
+    {
     case .answer(let answer): context.respond(answer)
     case .operation(var operation):
       operation.begin(&context, on: &node)

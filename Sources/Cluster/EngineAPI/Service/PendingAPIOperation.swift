@@ -90,4 +90,10 @@ struct APIResponseWriter {
     out.post(.end(id))
     isFinished = true
   }
+
+  /// Breaks off a response that cannot be completed, and finishes the operation.
+  mutating func closeConnection() {
+    out.post(.closed(id))
+    isFinished = true
+  }
 }

@@ -55,10 +55,7 @@ extension Engine {
   mutating func createMissingBindSources(of containerNumber: ContainerNumber, at now: Instant) {
     let container = disk.containers[existing: containerNumber]
     for mount in container.mounts where mount.kind == .bind && !disk.hostPathExists(mount.source) {
-      let mustExist = container.host.value.mounts?.contains {
-        $0.source == mount.source && !$0.details.switches.contains("CreateMountpoint")
-      }
-      if mustExist == true { continue }
+      guard container.createsMissingSource(of: mount) else { continue }
       recordChangeOfMountedFiles(at: now)
       // A path below a file cannot be made, and shows as an empty folder.
       try? machineFiles.makeDirectory(mount.source, createsParents: true, at: now)

@@ -8,6 +8,8 @@ import Workloads
 struct RealDockerProcessTable: Sendable {
   var owners: SortedMap<RealProcessID, ContainerProcessKey> = [:]
   var actions: [RealDockerEngineRequest] = []
+  /// The folder of a file server that each mounted NFS or SMB volume shows.
+  var shareFolders: SortedMap<String, LabPath> = [:]
 
   func process(of owner: ContainerProcessKey) -> RealProcessID? { owners.first { $0.value == owner }?.key }
 }
@@ -41,7 +43,8 @@ extension Engine {
   }
 
   func runsOnRealDocker(_ containerNumber: ContainerNumber) -> Bool {
-    asksForRealDocker(containerNumber) && !disk.containers[existing: containerNumber].host.value.bindsSystemFolder
+    guard asksForRealDocker(containerNumber) else { return false }
+    return reasonForModel(with: disk.containers[existing: containerNumber].host.value) == nil
   }
 
   /// Returns whether a container's image or label selects the real Docker engine.
@@ -55,7 +58,14 @@ extension Engine {
   }
 
   func hasRunOnRealDockerLabel(_ requestedConfig: ContainerConfig) -> Bool {
-    config.real != nil && requestedConfig.labels[RealContainerSelector.label] == "true"
+    config.real != nil && !config.hostsMachines && requestedConfig.labels[RealContainerSelector.label] == "true"
+  }
+
+  /// Returns whether an image that no registry of the lab has comes from the real engine. The laptop's machines are
+  /// simulated, whatever their image is called.
+  public func fetchesFromRealDocker(_ reference: ImageReference) -> Bool {
+    guard config.real?.includes(reference) == true else { return false }
+    return !config.hostsMachines || config.library.value.matchingPersona(of: reference)?.hasDockerd != true
   }
 
   /// Returns the ID of a real container's current main process; nil if it is simulated or not running.
@@ -79,6 +89,7 @@ extension Engine {
     let name = String(container.config.value.image.prefix { $0 != "@" })
     return RealContainerDesiredState(
       container: container, image: disk.images[container.image]?.isReal ?? false ? "sha256:\(container.image)" : name,
+      mounts: realMounts(of: container), linkVariables: linkEnvironmentVariables(of: container),
       files: memory.injectedFiles[containerNumber] ?? [],
       namespace: networkNamespaceOwner(of: container.id)?.id ?? container.id,
       interfaces: interfaces, hasExternalConnectivity: hasExternalConnectivity(container),
@@ -95,6 +106,9 @@ extension Engine {
     memory.real.actions.append(.start(id, disk.containers[existing: containerNumber].id))
     memory.running[existing: containerNumber].phase = .starting(.distantFuture)
   }
+
+  /// Queues a request for the real engine that concerns no process.
+  public mutating func sendToRealDocker(_ request: RealDockerEngineRequest) { memory.real.actions.append(request) }
 
   /// Asks the real engine to run an exec. Does nothing for a simulated container.
   mutating func requestExecOnRealDocker(
@@ -138,16 +152,19 @@ extension Engine {
     _ report: RealDockerEngineEvent, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     switch report {
-    case .image(let image, let name):
-      if let name = try? ImageReference(name) {
-        storePulledImage(image, as: name, at: now)
-      } else if !disk.images.contains(image.id) {
-        storeImage(image)
-      }
+    case .image(let image, let name): storeRealImage(image, named: name, hasDigest: true, at: now)
+    case .built(let image, let name): storeRealImage(image, named: name, hasDigest: !config.hasOwnRealImages, at: now)
     case .fetched(let call, let image):
       handleRegistryReply(to: .init(number: call), reply: .found(image), at: now, into: &out)
     case .notFetched(let call, let why):
-      handleRegistryReply(to: .init(number: call), reply: .failed(why), at: now, into: &out)
+      // The laptop works without the internet, since it then takes the image's model.
+      let reply: RegistryReply = config.hostsMachines ? .outsideLab : .failed(why)
+      handleRegistryReply(to: .init(number: call), reply: reply, at: now, into: &out)
+    case .replied(let request, let reply): out.post(.realEngineReplied(request, reply))
+    case .refreshedFiles(let id):
+      guard let number = disk.numbers[id], memory.running[number]?.phase == .starting(.distantFuture) else { return }
+      resumeStartAfterDependencyCheck(of: id, failure: nil, at: now)
+    case .tookOver, .changedFiles: preconditionFailure("the world handles the events about storage")
     case .started(let id):
       guard case .main(let number)? = memory.real.owners[id] else { return }
       _ = registerNetworkProgram(
@@ -167,6 +184,13 @@ extension Engine {
       }
       queues.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
     }
+  }
+
+  private mutating func storeRealImage(_ image: Image, named name: String, hasDigest: Bool, at now: Instant) {
+    let reference = try? ImageReference(name)
+    if let reference, hasDigest { return storePulledImage(image, as: reference, at: now) }
+    if !disk.images.contains(image.id) { storeImage(image) }
+    if let reference { assignTag(to: image.id, reference: reference, at: now) }
   }
 
   private mutating func performActions(

@@ -11,6 +11,8 @@ public struct RealContainerSelector: Sendable, Equatable {
   public static let label = "swarmlab.real"
   /// A selector that matches every image that can run on the real Docker engine.
   public static let all = RealContainerSelector(patterns: ["**"])
+  /// A selector that matches no image. Containers of images that are real already still run on the real engine.
+  public static let noImage = RealContainerSelector(patterns: [])
 
   public init(patterns: [String]) { self.patterns = patterns }
 

@@ -1,4 +1,5 @@
 import EngineTypes
+import Shell
 import SimBase
 import SimSockets
 import Workloads
@@ -27,6 +28,13 @@ public enum RealDockerEngineRequest: Sendable {
   /// Stops tracking a process that has ended in the simulation. If its container is still running on the real Docker
   /// engine, that container is killed.
   case end(RealProcessID)
+  /// Does the real engine's part of an Engine API request. The engine replies with `.replied`.
+  case call(RequestID, RealEngineCall)
+  /// Ends a call whose client has disconnected.
+  case cancelCall(RequestID)
+  /// Updates the lab's copy of the files that a starting simulated container mounts. The engine replies with
+  /// `.refreshedFiles`.
+  case refreshFiles(ContainerID)
 }
 
 /// An incoming connection to a port of a real container.
@@ -49,6 +57,8 @@ public struct ConnectionToRealContainer: Sendable {
 public enum RealDockerEngineEvent: Sendable, Equatable {
   /// The real engine has an image with this name.
   case image(Image, name: String)
+  /// A request to this node has made an image, which no registry has. The name is empty if the image has none.
+  case built(Image, name: String)
   /// The requested image was found or pulled.
   case fetched(call: Int, Image)
   /// The requested image could not be fetched. The text is the reason.
@@ -64,6 +74,22 @@ public enum RealDockerEngineEvent: Sendable, Equatable {
   /// A container on the real Docker engine performed a network action. The container accepts an incoming connection by
   /// sending zero bytes, and refuses one by resetting it.
   case performedNetworkAction(RealProcessID, NetworkProgramAction)
+  /// A part of the reply to an Engine API request's call.
+  case replied(RequestID, RealEngineReply)
+  /// The lab's copy of the files that a starting simulated container mounts is up to date.
+  case refreshedFiles(ContainerID)
+  /// From now on the real engine stores the files at this path, and the lab has only a copy.
+  case tookOver(LabPath)
+  /// Real containers have changed files, and the lab's copy must follow.
+  case changedFiles(LabFileSystem, FileTreeChanges)
+
+  /// Whether the event concerns stored files, and so also applies while their machine is off or frozen.
+  public var isAboutStorage: Bool {
+    switch self {
+    case .tookOver, .changedFiles: true
+    default: false
+    }
+  }
 }
 
 /// The desired state of a container that runs on the real Docker engine instead of being simulated.
@@ -78,6 +104,9 @@ public struct RealContainerDesiredState: Sendable {
   public var container: Container
   /// The image's name or ID on the real engine.
   public var image: String
+  public var mounts: [RealMount]
+  /// The environment variables that the container's `--link` options define.
+  public var linkVariables: [String]
   /// The container's secret and config files.
   public var files: [SecretOrConfigFile]
   /// The ID of the container whose network namespace this container uses. It is this container's own ID unless it has

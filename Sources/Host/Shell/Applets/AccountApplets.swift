@@ -91,6 +91,7 @@ enum AccountApplets {
         try invocation.files.write(target, contents: bytes, mode: entry.mode, at: invocation.now)
         try invocation.files.setOwner(of: target, user: user, group: group)
       case .link(let destination): try invocation.files.createSymlink(target, to: destination, at: invocation.now)
+      case .unloaded: throw FileError.unloaded
       }
     }
   }

@@ -216,7 +216,7 @@ enum FileApplets {
       var quoted = word
       switch entry.content {
       case .directory: kind = "directory"
-      case .file: kind = entry.size == 0 ? "regular empty file" : "regular file"
+      case .file, .unloaded: kind = entry.size == 0 ? "regular empty file" : "regular file"
       case .link(let target):
         kind = "symbolic link"
         quoted = "'\(word)' -> '\(target)'"

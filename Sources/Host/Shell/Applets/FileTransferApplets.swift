@@ -84,7 +84,7 @@ enum FileTransferApplets {
     case .link(let destination):
       if invocation.files.entryWithoutFollowingLink(target) != nil { try invocation.files.remove(target) }
       return try invocation.files.createSymlink(target, to: destination, at: invocation.now)
-    case .file:
+    case .file, .unloaded:
       let contents = try invocation.files.read(source)
       if options.hasOption("remove-destination"), source != target, !invocation.files.isDirectory(target) {
         try? invocation.files.remove(target)

@@ -101,7 +101,7 @@ struct TarApplet {
       let member = entry.isDirectory && !name.hasSuffix("/") ? name + "/" : name
       do throws(FileError) {
         if entry.isDirectory { open += try invocation.files.listDirectory(path).reversed().map { member + $0 } }
-        if case .file = entry.content { _ = try invocation.files.read(path) }
+        if !entry.isDirectory, !entry.isLink { _ = try invocation.files.read(path) }
       } catch { throw TarCommandError(text: "\(name): Cannot open: \(error.message)") }
       if member != "/" { archive.addEntry(at: member.split(separator: "/").joined(separator: "/"), entry: entry) }
       if isVerbose { file == "-" ? invocation.sink.writeError(member) : invocation.sink.print(member) }

@@ -10,6 +10,8 @@ public struct FileEntry: Sendable, Equatable {
     case file([UInt8])
     /// A symbolic link with the path that it points to.
     case link(String)
+    /// A file of a real container whose bytes stay on the real engine. It can be replaced or removed, but not read.
+    case unloaded(size: Int)
 
     mutating func append(_ newBytes: [UInt8]) {
       guard case .file(var bytes) = self else { return }
@@ -42,14 +44,21 @@ public struct FileEntry: Sendable, Equatable {
   /// Whether the entry is a symbolic link.
   public var isLink: Bool { if case .link = content { true } else { false } }
 
+  /// Whether the entry is a file whose bytes are not in the tree.
+  public var isUnloaded: Bool { if case .unloaded = content { true } else { false } }
+
   /// The size in bytes. A directory counts as one block, and a link as the length of its target path.
   public var size: Int {
     switch content {
     case .directory: 4096
     case .file(let bytes): bytes.count
     case .link(let target): target.utf8.count
+    case .unloaded(let size): size
     }
   }
+
+  /// The number of bytes of a file's content that the tree holds.
+  var storedByteCount: Int { if case .file(let bytes) = content { bytes.count } else { 0 } }
 
   mutating func archive(_ a: inout Archive) {
     var kind: UInt16 = 0
@@ -62,6 +71,7 @@ public struct FileEntry: Sendable, Equatable {
     case .link(let target):
       kind = 2
       bytes = Array(target.utf8)
+    case .unloaded: kind = 3
     }
     a.field(&kind)
     a.field(sharing: &bytes)
@@ -73,6 +83,10 @@ public struct FileEntry: Sendable, Equatable {
     case 0: content = .directory
     case 1: content = .file(bytes)
     case 2: content = .link(String(decoding: bytes, as: UTF8.self))
+    case 3:
+      var size = size
+      a.field(&size)
+      content = .unloaded(size: size)
     default: a.markCorrupt()
     }
   }
@@ -108,6 +122,8 @@ public enum FileError: Error, Sendable, Equatable {
   case nameTooLong
   /// The file descriptor is not open for writing.
   case badDescriptor
+  /// The file's bytes are on the real engine only.
+  case unloaded
 
   /// The error message, as `strerror` gives it.
   public var message: String {
@@ -126,6 +142,7 @@ public enum FileError: Error, Sendable, Equatable {
     case .noSpace: "No space left on device"
     case .nameTooLong: "File name too long"
     case .badDescriptor: "Bad file descriptor"
+    case .unloaded: "Only a real container can read or move this data: mount its folder into one"
     }
   }
 }

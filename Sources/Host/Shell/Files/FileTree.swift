@@ -68,7 +68,7 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolveSymlinks(path)
     try checkAccess(.read, to: real)
     guard let entry = storedOrVirtualEntry(real) else { throw .notFound }
-    guard case .file(let bytes) = entry.content else { throw .isDirectory }
+    guard case .file(let bytes) = entry.content else { throw entry.isUnloaded ? .unloaded : .isDirectory }
     return bytes
   }
 
@@ -128,9 +128,9 @@ public struct FileTree: Sendable, Equatable {
     if !isDirectory(real) { try copyIfBorrowed(real) }
     switch entries[real]?.content {
     case .directory: throw .isDirectory
-    case .file(let before):
+    case .file, .unloaded:
       try checkAccess(.write, to: real)
-      try accountForSizeChange(ofBytes: bytes.count - before.count)
+      try accountForSizeChange(ofBytes: bytes.count - entries[existing: real].storedByteCount)
       entries.update(real) { entry in
         entry.content = .file(bytes)
         entry.modified = now
@@ -156,6 +156,7 @@ public struct FileTree: Sendable, Equatable {
     try copyIfBorrowed(real)
     guard let entry = entries[real] else { return try write(path, contents: bytes, at: now) }
     if entry.isDirectory { throw .isDirectory }
+    if entry.isUnloaded { throw .unloaded }
     try checkAccess(.write, to: real)
     try accountForSizeChange(ofBytes: bytes.count)
     entries.update(real) { entry in
@@ -222,12 +223,14 @@ public struct FileTree: Sendable, Equatable {
     if from == to { return }
     try checkAccess(.write, to: FileTree.parentDirectory(of: to))
     if to.hasPrefix(from + "/") { throw .invalid }
+    let moved = [from] + descendantPaths(of: from)
+    if moved.contains(where: { entries[existing: $0].isUnloaded }) { throw .unloaded }
     if let there = entries[to] {
       if there.isDirectory && !descendantPaths(of: to).isEmpty { throw .notEmpty }
       if there.isDirectory && !entry.isDirectory { throw .isDirectory }
       removeEntry(to)
     }
-    for key in [from] + descendantPaths(of: from) {
+    for key in moved {
       let newKey = to + key.dropFirst(from.count)
       entries[newKey] = entries.removeValue(key)
       logWrite(.content, at: key)
@@ -276,8 +279,7 @@ public struct FileTree: Sendable, Equatable {
   }
 
   private static func diskUsage(_ entry: FileEntry, at resolvedPath: String) -> Int {
-    let size = entrySize + resolvedPath.utf8.count
-    return if case .file(let bytes) = entry.content { size + bytes.count } else { size }
+    entrySize + resolvedPath.utf8.count + entry.storedByteCount
   }
 
   /// The free space for file contents in bytes; nil if unlimited.
@@ -301,7 +303,7 @@ public struct FileTree: Sendable, Equatable {
         try insertEntry(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory)
       }
     }
-    let bytes = if case .file(let bytes) = entry.content { bytes.count } else { 0 }
+    let bytes = entry.storedByteCount
     let beside = FileTree.diskUsage(entry, at: resolvedPath) - bytes
     if let available = freeSpace, beside > available { throw .noSpace }
     try accountForSizeChange(ofBytes: bytes)

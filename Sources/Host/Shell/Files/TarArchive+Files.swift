@@ -6,10 +6,11 @@ import SimBase
 /// **Differs from Docker:** timestamps assume that the simulation started at the beginning of 2026, because checksums
 /// cover them and simulated time has no calendar date.
 extension TarArchive {
-  /// Adds a file tree entry to the archive.
+  /// Adds a file tree entry to the archive. An unloaded file is left out, so callers report it first.
   public mutating func addEntry(at path: String, entry: FileEntry) {
+    guard let kind = Item.Kind(entry.content) else { return }
     let seconds = VirtualTimeEpoch.fixed.date(at: entry.modified).unixNanoseconds / 1_000_000_000
-    var item = Item(path: path, kind: Item.Kind(entry.content), mode: entry.mode, seconds: seconds)
+    var item = Item(path: path, kind: kind, mode: entry.mode, seconds: seconds)
     item.user = entry.user
     item.group = entry.group
     add(item)
@@ -17,11 +18,12 @@ extension TarArchive {
 }
 
 extension TarArchive.Item.Kind {
-  fileprivate init(_ content: FileEntry.Content) {
+  fileprivate init?(_ content: FileEntry.Content) {
     switch content {
     case .directory: self = .directory
     case .link(let target): self = .link(target)
     case .file(let bytes): self = .file(bytes)
+    case .unloaded: return nil
     }
   }
 }
@@ -54,8 +56,10 @@ extension FileTree {
       if entryWithoutFollowingLink(path) != nil { try remove(path) }
       try createSymlink(path, to: target, at: item.modified)
     case .hardLink(let target):
+      let content = try contentOfHardLink(to: FileTree.normalizedPath(root + target))
+      guard let kind = TarArchive.Item.Kind(content) else { throw .unloaded }
       var copy = item
-      copy.kind = TarArchive.Item.Kind(try contentOfHardLink(to: FileTree.normalizedPath(root + target)))
+      copy.kind = kind
       try extract(copy, under: root, at: now)
     }
     if keepingOwner { try setOwner(of: path, user: item.user, group: item.group) }

@@ -243,6 +243,11 @@ extension ShellProcess {
     if case .noReader = outcome, task.traps[Signal.pipe] != "" {
       terminateTask(withSignal: Signal.pipe, task: &task, context: &context)
     }
+    if case .failed(.unloaded) = outcome {
+      // The file's folder has outgrown the lab's copy since the file was opened.
+      if descriptor != 2 { writeError("write error: \(FileError.unloaded.message)", task: task, context: &context) }
+      terminateTask(withSignal: Signal.pipe, task: &task, context: &context)
+    }
     if case .failed(.noSpace) = outcome { return false }
     return true
   }
@@ -390,6 +395,8 @@ extension ShellProcess {
       } else if !context.files.allowsAccess(.write, to: path) || context.files.isDirectory(path) {
         // Attempt an empty write to get the specific error.
         try context.files.append(path, contents: [], at: context.now)
+      } else if context.files.entry(path)?.isUnloaded == true {
+        throw .unloaded
       }
     } catch {
       let verb = reads ? "open" : "create"

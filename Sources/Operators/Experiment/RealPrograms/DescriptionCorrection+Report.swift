@@ -5,13 +5,15 @@ import EngineTypes
 import ExperimentPlanning
 import ExperimentReports
 import Scenarios
+import Shell
 import SimBase
 import Timeline
 import World
 
 extension ExperimentReport {
   /// Adds what the real programs did. There is a correction for each plan, and its YAML in `descriptions`.
-  mutating func addRealPrograms(_ corrections: [DescriptionCorrection], descriptions: [String]) {
+  mutating func addRealPrograms(_ corrections: [DescriptionCorrection], descriptions: [String], sharedFolders: [String])
+  {
     func section(kind: String, title: String, lines: (DescriptionCorrection) -> [String]) -> RealProgramReport.Section {
       let merged = mergeLinesAcrossVariants { plan in
         corrections.filter { $0.original.spec.variant == plan.spec.variant }.flatMap(lines)
@@ -26,10 +28,13 @@ extension ExperimentReport {
       section(kind: "absence", title: "Answers while a service was away", lines: \.absenceLines),
       section(kind: "unchecked", title: "Not checked against real programs", lines: \.uncheckedLines),
     ]
+    let sharedBinds = plans.flatMap(\.supplies.bindAssumptions).filter { bind in
+      sharedFolders.contains { FileTree.path(cleanPath(bind.path), isWithin: cleanPath($0)) }
+    }
     realPrograms = RealProgramReport(
       sections: sections.filter { !$0.lines.isEmpty },
       json: .array(zip(corrections, descriptions).map { $0.json(description: $1) }),
-      inapplicableAssumptions: Set(plans.flatMap { $0.images.assumptions + $0.supplies.bindAssumptions }))
+      inapplicableAssumptions: Set(plans.flatMap(\.images.assumptions) + sharedBinds.map(\.text)))
     for index in causes.indices where !causes[index].finding.remedy.change.isEmpty {
       causes[index].trial = .notTried(reason: "remedies are tried only in the simulator.")
     }

@@ -15,14 +15,19 @@ package final class RealContainerExperiment {
   ) throws -> Void
 
   private let engineHost: String
+  private let sharedFolders: [String]
   private let withLab: LabProvider
   private let showProgress: (String) -> Void
   private var timeLeft: RealTimeEstimate = RealTimeEstimate()
   private var stageCount: Int = 0
   private var startedStageCount: Int = 0
 
-  package init(engineHost: String, withLab: @escaping LabProvider, showProgress: @escaping (String) -> Void) {
+  package init(
+    engineHost: String, sharedFolders: [String], withLab: @escaping LabProvider,
+    showProgress: @escaping (String) -> Void
+  ) {
     self.engineHost = engineHost
+    self.sharedFolders = sharedFolders
     self.withLab = withLab
     self.showProgress = showProgress
   }
@@ -57,7 +62,7 @@ package final class RealContainerExperiment {
     }
     var report = ExperimentReport(plans: corrections.map(\.corrected), results: results) { _, _ in "" }
     let descriptions = try corrections.map { try yaml(of: $0, seed: seeds[0], simulate: simulate) }
-    report.addRealPrograms(corrections, descriptions: descriptions)
+    report.addRealPrograms(corrections, descriptions: descriptions, sharedFolders: sharedFolders)
     return report
   }
 

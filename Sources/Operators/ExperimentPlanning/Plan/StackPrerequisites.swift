@@ -19,8 +19,8 @@ package struct StackPrerequisites: Sendable {
   private(set) var servers: [String] = []
   /// One line for the report about each prerequisite that the experiment provides.
   package private(set) var assumptions: [String] = []
-  /// Those of the `assumptions` that are about bind sources. A real container binds the user's own folder instead.
-  package private(set) var bindAssumptions: [String] = []
+  /// Those of the `assumptions` that are about bind sources. A real container binds a shared folder itself instead.
+  package private(set) var bindAssumptions: [(path: String, text: String)] = []
 
   /// The maximum number of files and bytes that are copied from the user's machine for one bind mount source.
   private static let copyLimit: (files: Int, bytes: Int) = (200, 256 << 10)
@@ -64,7 +64,7 @@ package struct StackPrerequisites: Sendable {
     let capturedPaths = capturedServices.flatMap(\.mounts).filter { $0.kind == .bind }.map(\.source)
     createBindSources(
       stacks.map { (Self.bindSources(of: $0), $0.folder) } + [(capturedPaths, nil)], reading: input)
-    assumptions += bindAssumptions
+    assumptions += bindAssumptions.map(\.text)
     collectExternalServers(of: stacks)
   }
 
@@ -107,7 +107,7 @@ package struct StackPrerequisites: Sendable {
         do throws(FileError) {
           try tree.makeDirectory(FileTree.parentDirectory(of: path), createsParents: true, at: .zero)
         } catch {
-          bindAssumptions.append("bind source \(path) is on no node: \(error.message.lowercased())")
+          bindAssumptions.append((path, "bind source \(path) is on no node: \(error.message.lowercased())"))
           continue
         }
         // Only files in the stack file's folder are assumed to exist on the nodes too.
@@ -116,7 +116,7 @@ package struct StackPrerequisites: Sendable {
           Self.tryCopyUserFiles(path, from: input, to: &tree, within: &budget)
         {
           let part = budget.files < 0 || budget.bytes < 0 ? "part of " : ""
-          bindAssumptions.append("bind source \(path) is on every node, a copy of \(part)yours")
+          bindAssumptions.append((path, "bind source \(path) is on every node, a copy of \(part)yours"))
           continue
         }
         let name = path.split(separator: "/").last ?? ""
@@ -124,7 +124,8 @@ package struct StackPrerequisites: Sendable {
         if !isFile { try? tree.makeDirectory(path, createsParents: true, at: .zero) }
         try? tree.write(
           isFile ? path : path + "/" + PlaceholderFile.fileName, contents: PlaceholderFile.contents, at: .zero)
-        bindAssumptions.append("bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")")
+        bindAssumptions.append(
+          (path, "bind source \(path) is on every node, a placeholder \(isFile ? "file" : "folder")"))
       }
     }
     files = FileTreeChanges(from: EnginePersistentState.freshMachine, to: tree)

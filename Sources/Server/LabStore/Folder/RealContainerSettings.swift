@@ -9,7 +9,7 @@ import SimBase
   import Glibc
 #endif
 
-/// The settings of a lab that runs real containers. They are fixed when the lab is created.
+/// The settings of a lab that runs real containers. Only its shared folders can change after it is created.
 public struct RealContainerSettings: Sendable, Equatable {
   /// The real Docker engine's address: `unix://…`, `tcp://…` or `ssh://…`.
   public var host: String
@@ -21,6 +21,8 @@ public struct RealContainerSettings: Sendable, Equatable {
   public var choice: RealContainerSelector
   /// The folders on the engine's host that containers may bind-mount.
   public var shared: [String]
+  /// Whether an image that is built or loaded on a node belongs to that node until it is pushed.
+  public var keepsImagesPerNode: Bool = false
   /// An ID that distinguishes this lab from other users' labs with the same name on the same Docker engine.
   public var owner: String
 
@@ -48,6 +50,7 @@ public struct RealContainerSettings: Sendable, Equatable {
       owner: owner)
     verifiesTLS = json["tlsVerify"].bool
     tlsFolder = json["tlsFolder"].string
+    keepsImagesPerNode = json["imagesPerNode"] == true
   }
 
   /// Writes the `real` object of `lab.json`.
@@ -57,6 +60,7 @@ public struct RealContainerSettings: Sendable, Equatable {
       if let verifiesTLS { $0.field("tlsVerify", verifiesTLS) }
       if let tlsFolder { $0.field("tlsFolder", tlsFolder) }
       $0.field("images", choice.patterns)
+      if keepsImagesPerNode { $0.field("imagesPerNode", true) }
       $0.field("shared", shared)
       $0.field("owner", owner)
     }

@@ -1,4 +1,6 @@
 import Engine
+import EngineTypes
+import Shell
 import SimBase
 import SimSockets
 import Workloads
@@ -48,6 +50,40 @@ public struct JournaledRealEngineEvent: Archivable {
     case .performedNetworkAction(let id, let order):
       process = id
       encode(order)
+    case .built(let image, let name):
+      kind = 15
+      bytes = image.archived()
+      text = name
+    case .replied(let request, let reply):
+      numbers = [Int(truncatingIfNeeded: request.number)]
+      encode(reply)
+    case .refreshedFiles(let container):
+      kind = 20
+      text = container.description
+    case .tookOver(let path):
+      kind = 21
+      bytes = path.archived()
+    case .changedFiles(let fileSystem, let changes):
+      kind = 22
+      bytes = fileSystem.archived()
+      numbers = [bytes.count]
+      bytes += changes.archived()
+    }
+  }
+
+  private mutating func encode(_ reply: RealEngineReply) {
+    switch reply {
+    case .head(let head):
+      kind = 16
+      numbers.append(head.status)
+      text = head.headers.map { "\($0.name):\($0.value)" }.joined(separator: "\n")
+    case .bytes(let piece):
+      kind = 17
+      bytes = piece
+    case .end: kind = 18
+    case .failure(let reason):
+      kind = 19
+      text = reason
     }
   }
 
@@ -86,6 +122,7 @@ public struct JournaledRealEngineEvent: Archivable {
     let numbers = numbers + [0, 0, 0, 0]
     let socket = numbers[0] < 0 ? SocketID.accepted(~numbers[0]) : .outgoing(numbers[0])
     let target = SocketAddress(IPv4Address(raw: UInt32(clamping: numbers[1])), UInt16(clamping: numbers[2]))
+    let request = RequestID(UInt64(truncatingIfNeeded: numbers[0]))
     switch kind {
     case 1: return Image(archived: bytes).map { .image($0, name: text) }
     case 2: return Image(archived: bytes).map { .fetched(call: numbers[0], $0) }
@@ -102,7 +139,24 @@ public struct JournaledRealEngineEvent: Archivable {
     case 12: return .performedNetworkAction(process, .close(socket))
     case 13: return .performedNetworkAction(process, .reset(socket))
     case 14: return .performedNetworkAction(process, .echo(numbers[0], to: target.ip, hops: numbers[2]))
+    case 15: return Image(archived: bytes).map { .built($0, name: text) }
+    case 16: return .replied(request, .head(EngineResponse(status: numbers[1], headers: headers)))
+    case 17: return .replied(request, .bytes(bytes))
+    case 18: return .replied(request, .end)
+    case 19: return .replied(request, .failure(text))
+    case 20: return ContainerID(text).map(RealDockerEngineEvent.refreshedFiles)
+    case 21: return LabPath(archived: bytes).map(RealDockerEngineEvent.tookOver)
+    case 22 where (0...bytes.count).contains(numbers[0]):
+      guard let fileSystem = LabFileSystem(archived: Array(bytes[..<numbers[0]])) else { return nil }
+      return FileTreeChanges(archived: Array(bytes[numbers[0]...])).map { .changedFiles(fileSystem, $0) }
     default: return nil
+    }
+  }
+
+  private var headers: [HTTPHeader] {
+    text.split(separator: "\n").map { line in
+      let name = line.prefix { $0 != ":" }
+      return HTTPHeader(String(name), String(line.dropFirst(name.count + 1)))
     }
   }
 

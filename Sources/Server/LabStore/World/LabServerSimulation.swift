@@ -70,6 +70,7 @@ package class LabServerSimulation {
     if plan.isConfined { StudentLimits.applyEngineLimits(&whole.engine) }
     whole.engine.commands = .docker
     whole.engine.real = plan.real?.choice
+    whole.engine.hasOwnRealImages = plan.real?.keepsImagesPerNode ?? false
     // An invariant sweep takes longer in a larger swarm. One per second would double the cost of an idle swarm.
     let simulation = Simulation(
       World(whole, from: stored), checker: InvariantChecker(sweepLimit: 100, sweepInterval: .seconds(30)))

@@ -10,6 +10,12 @@ extension RealEngineClient {
   static let ownerLabel = "swarmlab.owner"
   /// The label on a real container whose value is the ID that the container has in the simulation.
   static let containerLabel = "swarmlab.container"
+  /// The label on a real container whose value is the digest of its mounts.
+  static let mountsLabel = "swarmlab.mounts"
+  /// All labels that the lab gives its containers. An image that is committed from one has them with empty values.
+  static let labelNames: [String] = [
+    "swarmlab.lab", ownerLabel, containerLabel, mountsLabel, "swarmlab.node", "swarmlab.name",
+  ]
 
   var labels: JSON { ["swarmlab.lab": .string(lab), RealEngineClient.ownerLabel: .string(owner)] }
 
@@ -37,8 +43,8 @@ extension RealEngineClient {
 
   func remove(containers: [JSON]) async throws {
     // Podman refuses to remove a container whose network another one uses.
-    for plugs in [false, true] {
-      let group = containers.filter { ($0["Names"][0].string ?? "").hasSuffix("-plug") == plugs }
+    for areSidecars in [false, true] {
+      let group = containers.filter { ($0["Names"][0].string ?? "").hasSuffix("-plug") == areSidecars }
       try await sendRequestForEachContainer(in: group, method: "DELETE", pathSuffix: "?force=1&v=1")
     }
   }
@@ -79,6 +85,24 @@ extension RealEngineClient {
       isManager.withLockedValue { $0 = info["Swarm"]["ControlAvailable"].bool == true }
     }
     return isManager.withLockedValue { $0 }
+  }
+
+  /// Stops the lab's containers with a grace period, and returns whether any was running.
+  @discardableResult
+  func stopLabContainers() async throws -> Bool {
+    let running = try await listLabContainers().filter { $0["State"] == "running" || $0["State"] == "paused" }
+    try await sendRequestForEachContainer(in: running, method: "POST", pathSuffix: "/stop?t=10")
+    return !running.isEmpty
+  }
+
+  /// Stops the containers that a killed server has left running, and returns whether there were any.
+  public func stopLeftoverContainers() throws(RealEngineError) -> Bool {
+    let hasStopped = NIOLockedValueBox(false)
+    try runBlocking {
+      let found = try await stopLabContainers()
+      hasStopped.withLockedValue { $0 = found }
+    }
+    return hasStopped.withLockedValue { $0 }
   }
 
   /// Removes all of the lab's containers, volumes and images from the real engine.

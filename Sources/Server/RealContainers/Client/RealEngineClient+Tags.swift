@@ -30,10 +30,10 @@ extension RealEngineClient {
 
   /// Adds the tags that the real engine lacks. Returns the names that already refer to a different image on that
   /// engine; those tags are left unchanged.
-  func addTagsReturningConflicts(_ idsByName: [String: String]) async throws -> [String] {
+  func addTagsReturningConflicts(_ idsByName: SortedMap<String, String>) async throws -> [String] {
     let images = try await listAllImages()
     var conflicts: [String] = []
-    for (name, id) in idsByName.sorted(by: <) {
+    for (name, id) in idsByName {
       if let present = images.first(where: { Self.tags(of: $0).contains(name) }) {
         if present["Id"].string != id { conflicts.append(name) }
       } else if images.contains(where: { $0["Id"].string == id }) {

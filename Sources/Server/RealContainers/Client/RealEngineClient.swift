@@ -80,6 +80,17 @@ public struct RealEngineClient: Sendable {
     }
     return stream
   }
+
+  /// Starts a container, and returns the stream that is attached to its input and output.
+  @RealContainerActor func attachAndStart(_ id: String, on loop: any EventLoop) async throws -> DuplexStream {
+    let attach = EngineRequest("POST", "/containers/\(id)/attach?stream=1&stdin=1&stdout=1&stderr=1")
+    let connection = try await openUpgradedConnection(attach, on: loop)
+    do { try await requestJSON(method: "POST", target: "/containers/\(id)/start") } catch {
+      connection.close()
+      throw error
+    }
+    return connection
+  }
 }
 
 extension EngineRequest {

@@ -59,6 +59,23 @@ func runOnNewThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Va
 
 func sleepFor(milliseconds: Int) async { try? await Task.sleep(nanoseconds: UInt64(milliseconds) * 1_000_000) }
 
+/// Returns the work's result, or throws once the time is up. The work itself goes on.
+@RealContainerActor func withTimeout<Value: Sendable>(
+  milliseconds: Int, _ work: @escaping @RealContainerActor () async throws -> Value
+) async throws -> Value {
+  let (results, sender) = AsyncThrowingStream<Value, any Error>.makeStream()
+  let timer = Task {
+    await sleepFor(milliseconds: milliseconds)
+    sender.finish()
+  }
+  defer { timer.cancel() }
+  Task {
+    do { sender.yield(try await work()) } catch { sender.finish(throwing: error) }
+  }
+  for try await value in results { return value }
+  throw RealEngineError("the real engine has not answered within \(milliseconds / 1_000) s")
+}
+
 /// Blocks the calling thread until the asynchronous work has finished.
 func runBlocking(_ work: @escaping @RealContainerActor () async throws -> Void) throws(RealEngineError) {
   var ends: [Int32] = [0, 0]

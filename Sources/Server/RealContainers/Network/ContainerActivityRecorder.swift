@@ -31,6 +31,6 @@ struct ContainerActivityRecorder {
 extension RealContainerRuntime {
   /// Returns the network activity of each running container.
   package func collectActivities() -> [ContainerID: RealContainerActivity] {
-    containers.compactMapValues { $0.plug?.collectActivity() }
+    containers.compactMapValues { $0.sidecar?.collectActivity() }
   }
 }

@@ -8,6 +8,7 @@ import SimSockets
 /// `NetworkSidecarProgram`.
 @RealContainerActor final class NetworkSidecar {
   let router: PacketRouter
+  let traffic: TrafficCounter = TrafficCounter()
   private let connection: DuplexStream
   private let outside: ContainerInternetProxy
   private let lost: (String) -> Void
@@ -24,8 +25,9 @@ import SimSockets
     self.connection = connection
     self.outside = outside
     lost = { container.sendReportToSimulation(.failed(run, $0)) }
-    router = PacketRouter {
-      connection.write(StreamFrameCodec.encodeFrame(streamType: $0.rawValue, payload: $1))
+    router = PacketRouter { [traffic] kind, bytes in
+      if kind == .packet { traffic.count(bytes, isReceived: true) }
+      connection.write(StreamFrameCodec.encodeFrame(streamType: kind.rawValue, payload: bytes))
     } order: { order in
       if !outside.tryPerformIfInternetBound(order) {
         container.sendReportToSimulation(.performedNetworkAction(run, order))
@@ -60,6 +62,7 @@ import SimSockets
     ]
     if new == request { return }
     request = new
+    traffic.setAddresses(plan.interfaces.map(\.address))
     router.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
     connection.write(
       StreamFrameCodec.encodeFrame(streamType: SidecarFrameKind.setUp.rawValue, payload: Array(request.text.utf8)))
@@ -71,7 +74,10 @@ import SimSockets
     Task {
       while let frames = await readFrames() {
         for (kind, bytes) in frames {
-          if kind == SidecarFrameKind.packet.rawValue { router.receive(packet: bytes) }
+          if kind == SidecarFrameKind.packet.rawValue {
+            traffic.count(bytes, isReceived: false)
+            router.receive(packet: bytes)
+          }
           if kind == SidecarFrameKind.name.rawValue { router.receive(dnsQuery: bytes) }
           if kind == SidecarFrameKind.listeningPorts.rawValue { recordListeningPorts(bytes) }
         }

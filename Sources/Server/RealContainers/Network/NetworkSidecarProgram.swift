@@ -41,29 +41,29 @@ public struct NetworkSidecarProgram {
 
   /// Relays traffic until stdin is closed.
   public static func run() -> Never {
-    var plug = NetworkSidecarProgram()
-    _ = withSocketAddress(encodeSocketAddress(0x7F00_000B, port: 53)) { bind(plug.names, $0, $1) }
+    var sidecar = NetworkSidecarProgram()
+    _ = withSocketAddress(encodeSocketAddress(0x7F00_000B, port: 53)) { bind(sidecar.names, $0, $1) }
     var frames = StreamFrameCodec()
     var buffer = [UInt8](repeating: 0, count: 1 << 16)
     while true {
       // Handle stdin last, since a frame on it may close devices.
-      let files = plug.devices.values.map(\.file) + [plug.names, 0]
+      let files = sidecar.devices.values.map(\.file) + [sidecar.names, 0]
       var waits = files.map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
       poll(&waits, nfds_t(waits.count), -1)
       for wait in waits where wait.revents != 0 {
         var asker = sockaddr()
         var size = socklen_t(SidecarFrameKind.askerSize)
         let count =
-          wait.fd == plug.names
+          wait.fd == sidecar.names
           ? recvfrom(wait.fd, &buffer, 1 << 16, 0, &asker, &size) : read(wait.fd, &buffer, 1 << 16)
-        if count <= 0, wait.fd != plug.names { exit(0) }
+        if count <= 0, wait.fd != sidecar.names { exit(0) }
         let bytes = Array(buffer[..<max(0, count)])
         switch wait.fd {
         case 0:
           for frame in frames.decode(bytes) {
-            plug.handleFrame(frame.bytes, as: SidecarFrameKind(rawValue: frame.kind))
+            sidecar.handleFrame(frame.bytes, as: SidecarFrameKind(rawValue: frame.kind))
           }
-        case plug.names: writeFrame(kind: .name, payload: bytesInHostByteOrder(asker) + bytes)
+        case sidecar.names: writeFrame(kind: .name, payload: bytesInHostByteOrder(asker) + bytes)
         default: writeFrame(kind: .packet, payload: bytes)
         }
       }

@@ -27,7 +27,7 @@ extension SimulatedAPIResponse {
     let resolved = try resolveArchivePath(path, in: files, containerName: name)
     var archive = TarArchive()
     let source = resolved.entry.isLink ? resolved.path : files.realPath(resolved.path) ?? resolved.path
-    archive.addRecursively(source, in: files, as: resolved.name == "/" ? "." : resolved.name)
+    try archive.addRecursively(source, in: files, as: resolved.name == "/" ? "." : resolved.name)
     try emitEvent("archive-path", forContainer: name, on: &node, at: now)
     let headers = [HTTPHeader("Content-Type", "application/x-tar"), resolved.header]
     return SimulatedAPIResponse(status: 200, headers: headers, body: DatePlaceholderBuffer(archive.bytes))
@@ -39,7 +39,9 @@ extension SimulatedAPIResponse {
   ) throws(APIError) -> SimulatedAPIResponse {
     let files = try fileTree(ofContainer: name, on: &node, at: now)
     var archive = TarArchive()
-    for child in (try? files.listDirectory("/")) ?? [] { archive.addRecursively("/" + child, in: files, as: child) }
+    for child in (try? files.listDirectory("/")) ?? [] {
+      try archive.addRecursively("/" + child, in: files, as: child)
+    }
     try emitEvent("export", forContainer: name, on: &node, at: now)
     return SimulatedAPIResponse(
       status: 200, headers: [HTTPHeader("Content-Type", "application/octet-stream")],
@@ -175,12 +177,13 @@ private struct ResolvedContainerPath {
 
 extension TarArchive {
   /// Adds a path from a file tree, recursively, under the given name.
-  fileprivate mutating func addRecursively(_ path: String, in files: FileTree, as name: String) {
+  fileprivate mutating func addRecursively(_ path: String, in files: FileTree, as name: String) throws(APIError) {
     guard let entry = files.entryWithoutFollowingLink(path) else { return }
+    if entry.isUnloaded { throw APIError(.system, "\(path): \(FileError.unloaded.message)") }
     addEntry(at: name, entry: entry)
     if !entry.isDirectory { return }
     for child in (try? files.listDirectory(path)) ?? [] {
-      addRecursively(path == "/" ? "/" + child : "\(path)/\(child)", in: files, as: "\(name)/\(child)")
+      try addRecursively(path == "/" ? "/" + child : "\(path)/\(child)", in: files, as: "\(name)/\(child)")
     }
   }
 }

@@ -21,8 +21,8 @@ extension SimulatedAPIResponse {
     }
     var warnings = creation.warnings
     if !namesPlatform, let warning = node.engine.platformWarning(for: id) { warnings.append(warning) }
-    if node.engine.isModelOfRealContainer(id) {
-      warnings.append("swarmlab: this container " + UnsimulatedFeature.modelOfRealContainer)
+    if let reason = node.engine.reasonForModel(ofRealContainer: id) {
+      warnings.append("swarmlab: this container " + reason)
     }
     return .jsonResponse(201) { writer in
       writer.object { writer in

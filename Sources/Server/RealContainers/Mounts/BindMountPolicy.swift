@@ -14,16 +14,12 @@ import SimBase
 /// Access to the engine's socket gives root access to its host, and a lab's sockets also lead to that engine. Symbolic
 /// links and mounts are resolved on this machine. For a remote engine, only the standard socket paths can be checked.
 public struct BindMountPolicy: Sendable {
-  /// The reason why a path may not be bind-mounted into a real container.
-  struct Refusal {
-    let message: String
-    /// Whether the path is always refused, even if the user allows it with `--share`.
-    let isFinal: Bool
-  }
-
-  private let shared: [String]
+  /// The folders that the user has shared with the lab.
+  var shared: [String]
   /// The paths that containers must not reach: the real engine's socket and the labs' socket folders.
   private var ownPaths: [String]
+  /// Whether the engine sees the same files as this process.
+  private var isEngineLocal: Bool
 
   /// Paths that are always protected. `/proc` is included because it exposes every process's root folder.
   private static let systemPaths: [String] =
@@ -35,34 +31,42 @@ public struct BindMountPolicy: Sendable {
   public init(_ settings: RealContainerSettings, labSockets: [String]) {
     shared = settings.shared
     let isUnix = settings.host.hasPrefix("unix://")
+    isEngineLocal = isUnix
     ownPaths = labSockets + (isUnix ? [String(settings.host.dropFirst("unix://".count))] : [])
   }
 
   /// Also protects the sockets under the paths that they have outside swarmlab's own container.
   mutating func protectSockets(outside container: OwnContainer) {
     ownPaths += ownPaths.compactMap(container.pathOnEngine)
+    isEngineLocal = false
   }
 
-  /// Returns why a path may not be bind-mounted, or nil if it may.
-  func refusalReason(toBind source: String) -> Refusal? {
+  /// Returns whether a bind mount's source means the user's machine. Any other source is a path of the node.
+  func isShared(_ source: String) -> Bool {
+    (shared + shared.map(\.resolvingLinks)).contains(where: source.isPathInside)
+  }
+
+  /// Returns why a shared path may not be bind-mounted, or nil if it may.
+  func refusalReason(toBind source: String) -> String? {
     if source.split(separator: "/").contains("..") {
-      return Refusal(message: "a real container cannot bind \(source): write the path without `..`", isFinal: true)
+      return "a real container cannot bind \(source): write the path without `..`"
     }
     if pathExposesContainerEngine(source) {
-      return Refusal(
-        message: "a real container cannot bind \(source), which would give it control of the real engine and its "
-          + "machine: leave that mount out, or keep its image simulated", isFinal: true)
+      return "a real container cannot bind \(source), which would give it control of the real engine and its "
+        + "machine: leave that mount out, or keep its image simulated"
     }
-    if isInsideSharedFolder(source) { return nil }
-    return Refusal(
-      message: "a real container may bind only what is shared with its lab, and \(source) is not, or is a link out of "
-        + "it: use a volume, or make the lab with `--share \(source.shellWord)`", isFinal: false)
+    let target = source.resolvingLinks
+    if shared.map(\.resolvingLinks).contains(where: target.isPathInside) { return nil }
+    return "a real container cannot bind \(source), which is a link out of the shared folders: share \(target) too"
   }
 
-  private func isInsideSharedFolder(_ path: String) -> Bool {
-    let targets = shared.map(\.resolvingLinks)
-    return (shared + targets).contains(where: path.isPathInside)
-      && targets.contains(where: path.resolvingLinks.isPathInside)
+  /// Returns whether the user may mean a path of their own machine, and could share it. That is unknown for a remote
+  /// engine, so there the answer is `whenRemote`.
+  func isUsersOwnPath(_ path: String, whenRemote: Bool) -> Bool {
+    if pathExposesContainerEngine(path) { return false }
+    guard isEngineLocal else { return whenRemote }
+    var facts = stat()
+    return stat(path, &facts) == 0 && facts.st_uid == getuid()
   }
 
   /// Returns whether a container could reach a container engine if this host path were bind-mounted into it.

@@ -1,5 +1,4 @@
 import Engine
-import EngineTypes
 import LabStore
 import RealContainers
 import SimBase
@@ -26,30 +25,6 @@ extension LabServerSimulation {
       return NodeStateForRealEngine(
         plan.name, node.engine, isUp: node.isUp, isHalted: isPaused || world.isFrozen(host),
         isCut: world.isDisconnectedByFault(host))
-    }
-  }
-
-  /// Decides how to route a request that may involve the real Docker engine. Returns nil if the simulated node handles
-  /// the request alone.
-  func realEngineRouting(for request: EngineRequest, toNode node: Int) -> RealEngineRequest.RoutingDecision? {
-    let isPlanned = node < world.plan.nodes.count
-    if isPlanned, !world[HostID(node)].isUp { return nil }
-    // Logins are checked on the laptop too: its containers are simulated, but its client uses the same config.json.
-    if let login = RealEngineRequest.decideLoginRouting(
-      for: request, machineNamesAndAddresses: { self.world.machineNamesAndAddresses })
-    {
-      return login
-    }
-    if !isPlanned { return nil }
-    return RealEngineRequest.decideRouting(for: request, at: world.node(HostID(node)).engine)
-  }
-}
-
-extension World {
-  fileprivate var machineNamesAndAddresses: [String] {
-    hosts.flatMap { host in
-      let engine = node(host).engine
-      return [plan.nodes[host.index].name, engine.hostname] + (engine.config.address.map { [$0.description] } ?? [])
     }
   }
 }

@@ -1,0 +1,114 @@
+import Engine
+import EngineTypes
+import SimBase
+import SwarmNode
+
+/// An API request that needs the real Docker engine, either to prepare for the node's answer or to give its own.
+struct RealEngineOperation: PendingAPIOperation {
+  private enum Phase: Sendable {
+    case awaitingImages
+    case awaitingPreparation
+    case forwarding(hasBegunResponse: Bool)
+    /// The node is answering with this operation.
+    case simulating(any PendingAPIOperation)
+  }
+
+  private let id: RequestID
+  private let request: EngineRequest
+  private let routed: DecodedAPIRequest
+  private let lab: RealLabFacts
+  private var phase: Phase = .awaitingImages
+  /// What the client has sent while the real engine was preparing.
+  private var heldInput: [APIOperationEvent] = []
+
+  /// Returns nil if the node can answer without the real engine.
+  init?(_ id: RequestID, _ request: EngineRequest, routed: DecodedAPIRequest, on engine: Engine) {
+    let router = RealEngineRouter(request, call: routed.call, on: engine, in: engine.realLab)
+    if !router.dependsOnImages, case .simulate(after: nil) = router.route { return nil }
+    self.id = id
+    self.request = request
+    self.routed = routed
+    lab = engine.realLab
+  }
+
+  var nextDeadline: Instant? { if case .simulating(let operation) = phase { operation.nextDeadline } else { nil } }
+
+  mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
+    guard router(on: node).dependsOnImages else { return followRoute(&context, on: &node) }
+    send(.reportImages, from: &node)
+  }
+
+  mutating func handleEvent(
+    _ operationEvent: APIOperationEvent, _ context: inout APIResponseWriter, on node: inout SwarmNode
+  ) {
+    if case .simulating(var operation) = phase {
+      phase = .awaitingPreparation  // This leaves one reference to the operation, so it changes in place.
+      operation.handleEvent(operationEvent, &context, on: &node)
+      phase = .simulating(operation)
+      return
+    }
+    switch operationEvent {
+    case .notice(.realEngineReplied(id, let reply)): handleReply(reply, &context, on: &node)
+    case .input, .inputEnded: heldInput.append(operationEvent)
+    case .notice, .completion, .due: break
+    }
+  }
+
+  mutating func releaseResources(at now: Instant, on node: inout SwarmNode) {
+    switch phase {
+    case .simulating(var operation): operation.releaseResources(at: now, on: &node)
+    case .forwarding: node.mutateEngineWithoutEvents { $0.sendToRealDocker(.cancelCall(id)) }
+    case .awaitingImages, .awaitingPreparation: break
+    }
+  }
+
+  private func router(on node: SwarmNode) -> RealEngineRouter {
+    RealEngineRouter(request, call: routed.call, on: node.engine, in: lab)
+  }
+
+  private func send(_ call: RealEngineCall, from node: inout SwarmNode) {
+    node.mutateEngineWithoutEvents { $0.sendToRealDocker(.call(id, call)) }
+  }
+
+  private mutating func handleReply(
+    _ reply: RealEngineReply, _ context: inout APIResponseWriter, on node: inout SwarmNode
+  ) {
+    switch (phase, reply) {
+    case (.awaitingImages, _): followRoute(&context, on: &node)
+    case (.awaitingPreparation, _): simulate(&context, on: &node)
+    case (.forwarding, .head(let head)):
+      phase = .forwarding(hasBegunResponse: true)
+      context.hijackConnection(status: head.status, headers: head.headers)
+    case (.forwarding, .bytes(let bytes)): context.sendBody(DatePlaceholderBuffer(bytes))
+    case (.forwarding, .end): context.finishStream()
+    case (.forwarding(hasBegunResponse: false), .failure(let reason)):
+      context.respond(.errorResponse(APIError(.system, reason)))
+    case (.forwarding, .failure): context.closeConnection()
+    case (.simulating, _): preconditionFailure("the node's operation gets the events")
+    }
+  }
+
+  private mutating func followRoute(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
+    switch router(on: node).route {
+    case .simulate(after: nil): simulate(&context, on: &node)
+    case .simulate(after: let preparation?):
+      phase = .awaitingPreparation
+      send(preparation, from: &node)
+    case .forward(let forwarded):
+      phase = .forwarding(hasBegunResponse: false)
+      send(.forward(forwarded), from: &node)
+    case .refuse(let error): context.respond(.errorResponse(error))
+    }
+  }
+
+  private mutating func simulate(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
+    switch EngineAPIServer.dispatchCall(routed, request: request, on: &node, at: context.now) {
+    case .answer(let answer): context.respond(answer)
+    case .operation(var operation):
+      operation.begin(&context, on: &node)
+      for input in heldInput where !context.isFinished { operation.handleEvent(input, &context, on: &node) }
+      heldInput = []
+      phase = .simulating(operation)
+    }
+  }
+}

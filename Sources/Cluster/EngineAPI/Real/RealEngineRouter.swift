@@ -1,0 +1,212 @@
+import Builder
+import Engine
+import EngineTypes
+import SimBase
+import SwarmManager
+import Workloads
+
+/// Decides which part of an API call the real Docker engine does, in a lab with real containers.
+///
+/// Every client comes through here: the node's socket, its shell, ssh and the programs in its containers.
+public struct RealEngineRouter {
+  /// Who answers a call.
+  enum Route {
+    /// The simulated node answers, after the real engine has made this preparation.
+    case simulate(after: RealEngineCall? = nil)
+    case forward(ForwardedRequest)
+    case refuse(APIError)
+  }
+
+  /// The answer to a container that asks for something which happens outside the lab.
+  public static let refusalToContainers: String =
+    "a container cannot build, commit, load or import real images, or log in to a real registry, because that happens "
+    + "on the real engine and outside the lab: run the command in your own shell"
+
+  private let engine: Engine
+  private let lab: RealLabFacts
+  private let request: EngineRequest
+  private let target: HTTPRequestTarget
+  private let call: EngineAPICall
+
+  /// The requests that the real engine answers even with parameters that a simulated one refuses, such as BuildKit's.
+  private static let imageMakingPaths: [String] = ["/build", "/grpc", "/session", "/images/load"]
+
+  public init(_ request: EngineRequest, call: EngineAPICall, on engine: Engine, in lab: RealLabFacts) {
+    self.engine = engine
+    self.lab = lab
+    self.request = request
+    self.call = call
+    target = HTTPRequestTarget(request.target)
+  }
+
+  /// The request for the real engine; nil if the simulated node answers.
+  public var forwardedRequest: ForwardedRequest? { if case .forward(let forwarded) = route { forwarded } else { nil } }
+
+  /// Whether the route or the answer depends on the images that the real engine has now.
+  var dependsOnImages: Bool {
+    switch call {
+    case .image, .container(.create), .control(.createService, _), .control(.updateService, _): true
+    default: isImageMakingPath
+    }
+  }
+
+  var route: Route {
+    switch call {
+    case .container(let call): route(of: call)
+    case .exec(let call): route(of: call)
+    case .image(let call): route(of: call)
+    case .system(.login(_, _, let server)): routeOfLogin(at: server)
+    case .answered where isImageMakingPath: routeOfImageMaking(names: target.query.allValues(ofParameter: "t"))
+    default: .simulate()
+    }
+  }
+
+  // MARK: Containers
+
+  private func route(of call: ContainerAPICall) -> Route {
+    switch call {
+    case .top(let name, _), .changes(let name), .stats(let name, _, _), .resize(let name, _, _), .export(let name):
+      guard let id = realContainer(named: name) else { return .simulate() }
+      return .forward(ForwardedRequest(requestForLastSegment, about: .container(id)))
+    case .statPath(let name, _), .getArchive(let name, _), .putArchive(let name, _, _, _):
+      guard let id = try? engine.container(.typed(name)).id else { return .simulate() }
+      guard engine.runsOnRealDocker(id) else { return .simulate(after: .refreshFiles(id)) }
+      return .forward(ForwardedRequest(requestForLastSegment, about: .container(id), effect: .copiesFiles))
+    // The node keeps a real container's state and log, and passes its processes on.
+    case .list, .create, .inspect, .logs, .start, .stop, .restart, .kill, .pause, .unpause, .rename, .wait, .attach,
+      .attachWebSocket, .update, .remove, .exec, .prune:
+      return .simulate()
+    }
+  }
+
+  private func route(of call: ExecAPICall) -> Route {
+    switch call {
+    case .start(let id, _, _, _):
+      guard let exec = try? engine.findExec(id), !engine.runsOnRealDocker(exec.container) else { return .simulate() }
+      return .simulate(after: .refreshFiles(exec.container))
+    case .resize(let id, _, _):
+      guard let exec = try? engine.findExec(id), engine.runsOnRealDocker(exec.container) else { return .simulate() }
+      return .forward(ForwardedRequest(requestForLastSegment, about: .exec(exec.id)))
+    case .inspect: return .simulate()
+    }
+  }
+
+  private func realContainer(named name: String) -> ContainerID? {
+    (try? engine.container(.typed(name)).id).flatMap { engine.runsOnRealDocker($0) ? $0 : nil }
+  }
+
+  // MARK: Images
+
+  private func route(of call: ImageAPICall) -> Route {
+    switch call {
+    case .build(let build): return staysSimulated(build) ? .simulate() : routeOfImageMaking(names: build.tags)
+    case .load: return routeOfImageMaking(names: [])
+    case .importArchive(let source): return routeOfImageMaking(names: Self.names(source.repository, tag: source.tag))
+    case .commit(let commit): return route(of: commit)
+    case .history(let name):
+      guard let id = realImageID(name) else { return .simulate() }
+      return .forward(ForwardedRequest(forwardedRequest(to: "/images/\(id)/history"), about: .engine))
+    case .save(let requested): return routeOfSave(of: requested)
+    case .tag(let name, _, _): return .simulate(after: realImageID(name).map(RealEngineCall.holdImage))
+    case .push(let name, let tag, _):
+      return .simulate(after: Self.names(name, tag: tag).first.flatMap(realImageID).map(RealEngineCall.holdImage))
+    case .list, .inspect, .pull, .remove, .prune, .distribution, .solve, .search: return .simulate()
+    }
+  }
+
+  private var isImageMakingPath: Bool { request.method == "POST" && Self.imageMakingPaths.contains(target.path) }
+
+  private func routeOfImageMaking(names: [String]) -> Route {
+    // BuildKit's connection carries more than the lab can record, so it must lead straight to the user's client.
+    let isStream = request.header("Upgrade") != nil
+    guard engine.config.real == .all, lab.client == .outside || lab.client == .shell && !isStream else {
+      return .simulate()
+    }
+    let effect = ForwardedRequest.Effect.makesImages(names: names.filter { !$0.isEmpty })
+    var forwarded = ForwardedRequest(forwardedRequest(to: target.path), about: .engine, effect: effect)
+    if ["/build", "/grpc"].contains(target.path) { forwarded.imageIDsByName = realImageIDs(named: allImageNames) }
+    return .forward(forwarded)
+  }
+
+  /// Returns whether a build in the lab starts from a simulated image, as that of a `docker:dind` machine does.
+  private func staysSimulated(_ build: ImageBuildRequest) -> Bool {
+    guard engine.config.hostsMachines || lab.client != .outside, let context = try? BuildContext(build) else {
+      return false
+    }
+    let stages = context.plan.steps.compactMap(\.stage)
+    return context.plan.steps.contains { step in
+      guard case .from(let base, _, _) = step.instruction.kind, !stages.contains(base) else { return false }
+      if let image = try? engine.findImage(base) { return !image.isReal }
+      return (try? ImageReference(base)).map { !engine.fetchesFromRealDocker($0) } ?? false
+    }
+  }
+
+  private func route(of commit: ImageCommitRequest) -> Route {
+    guard let id = realContainer(named: commit.container), let container = engine.container(id) else {
+      return .simulate()
+    }
+    if lab.client == .container { return .refuse(APIError(.forbidden, Self.refusalToContainers)) }
+    // The real container lacks the settings that its node applies, such as the health check.
+    var writer = JSONWriter()
+    writer.object { $0.writeImageConfigObject(ImageConfig(container.config.value)) }
+    let given = commit.config.fields ?? []
+    let own = ((try? JSON.parse(writer.bytes))?.fields ?? []).filter { field in !given.contains { $0.key == field.key }
+    }
+    let parameters = query.dropFirst().split(separator: "&").filter { !$0.hasPrefix("container=") }
+    let forwarded = EngineRequest(
+      "POST", "/commit?" + parameters.joined(separator: "&"), headers: [HTTPHeader("Content-Type", "application/json")],
+      body: Array(JSON.object(own + given).text.utf8))
+    let names = Self.names(commit.repository, tag: commit.tag)
+    return .forward(ForwardedRequest(forwarded, about: .commit(id), effect: .makesImages(names: names)))
+  }
+
+  private func routeOfSave(of requested: [String]) -> Route {
+    let familiar = requested.compactMap { try? ImageReference($0).familiar }
+    let names = allImageNames.filter { name in familiar.contains { name == $0 || name.hasPrefix($0 + ":") } }
+    guard (requested + names).contains(where: { realImageID($0) != nil }) else { return .simulate() }
+    var forwarded = ForwardedRequest(forwardedRequest(to: target.path), about: .engine)
+    forwarded.imageIDsByName = realImageIDs(named: names)
+    return .forward(forwarded)
+  }
+
+  private var allImageNames: [String] { engine.images.flatMap { engine.tagsAndDigests(of: $0.id).tags } }
+
+  private func realImageID(_ name: String) -> String? {
+    (try? engine.findImage(name)).flatMap { $0.isReal ? "sha256:\($0.id)" : nil }
+  }
+
+  private func realImageIDs(named names: [String]) -> SortedMap<String, String> {
+    SortedMap(names.compactMap { name in realImageID(name).map { (name, $0) } })
+  }
+
+  private static func names(_ repository: String, tag: String) -> [String] {
+    if repository.isEmpty { return [] }
+    return [tag.isEmpty ? repository : "\(repository):\(tag)"]
+  }
+
+  // MARK: Logins
+
+  /// A client stores the password once it is accepted, and only the real engine can ask a real registry.
+  private func routeOfLogin(at server: String) -> Route {
+    let address = server.replacing("https://", with: "").replacing("http://", with: "")
+    let name = String(address.prefix { $0 != "/" && $0 != ":" })
+    // A name without a dot is never looked up outside the lab.
+    let isInLab = !name.isEmpty && (!name.contains(".") || name.hasPrefix("127.") || lab.machineNames.contains(name))
+    // The journal keeps all that is typed in the lab, so its shells are no place for a real password.
+    if isInLab || lab.client != .outside { return .simulate() }
+    return .forward(ForwardedRequest(forwardedRequest(to: "/auth"), about: .engine, effect: .logsIn))
+  }
+
+  // MARK: Requests
+
+  /// The request's query with its question mark, as the client has encoded it.
+  private var query: Substring { request.target.drop { $0 != "?" } }
+
+  private var requestForLastSegment: EngineRequest {
+    forwardedRequest(to: "/" + (target.path.split(separator: "/").last ?? ""))
+  }
+
+  private func forwardedRequest(to path: String) -> EngineRequest {
+    EngineRequest(request.method, path + query, headers: request.headers, body: request.body)
+  }
+}

@@ -1,0 +1,108 @@
+import Engine
+import Shell
+import SimBase
+import SimKernel
+import SwarmNode
+
+/// The lab's side of the files that real containers mount.
+///
+/// A path belongs to the simulation until a real container mounts it, and to the real engine from then on. The
+/// simulation keeps a copy for shells and simulated containers. The lab's server passes their writes on, and refreshes
+/// the copy while one of them may read it (ADR 44).
+extension World {
+  /// Returns the simulation's files of a file system; nil if its volume or machine has been removed.
+  public func files(in fileSystem: LabFileSystem) -> FileTree? {
+    switch fileSystem {
+    case .disk(let node): machineExists(HostID(node)) ? self[HostID(node)].engine.machineFiles : nil
+    case .volume(let node, let name, let created): self[HostID(node)].engine.files(ofVolume: name, createdAt: created)
+    case .outsideServers: outsideFiles
+    }
+  }
+
+  /// The simulation's files of each file system in which the real engine owns a path.
+  public var copiesOfRealFiles: SortedMap<LabFileSystem, FileTree> {
+    SortedMap(realRecords.paths.compactMap { path in files(in: path.fileSystem).map { (path.fileSystem, $0) } })
+  }
+
+  /// Returns the real engine's paths on a machine's disk and in its volumes.
+  public func realPaths(on host: HostID) -> [LabPath] { realRecords.paths.filter { $0.fileSystem.node == host.index } }
+
+  /// Returns the real engine's paths that a simulated container shows. A machine's container shows all of that machine.
+  public func realPaths(shownIn id: ContainerID, on host: HostID) -> [LabPath] {
+    guard !realRecords.paths.isEmpty, let container = self[host].engine.container(id) else { return [] }
+    let machine = nodeRepresentedByContainer(id, on: host)
+    return (machine.map(realPaths(on:)) ?? []) + realPaths(overlapping: mountedPaths(of: container, on: host))
+  }
+
+  /// The real engine's paths that a shell or a simulated container may be reading now.
+  public var realPathsWithReaders: [LabPath] {
+    if realRecords.paths.isEmpty { return [] }
+    var read: [LabPath] = []
+    for host in hosts {
+      let engine = self[host].engine
+      for container in engine.containers where container.state.isRunning {
+        if engine.runsOnRealDocker(container.id) {
+          // The laptop merges the user's own edits with what its containers write.
+          if host == laptop {
+            read += mountedPaths(of: container, on: host).filter { $0.fileSystem == .disk(node: host.index) }
+          }
+          continue
+        }
+        read += mountedPaths(of: container, on: host)
+        guard let machine = nodeRepresentedByContainer(container.id, on: host) else { continue }
+        if engine.containersWithExecs.contains(container.id) { read += realPaths(on: machine) }
+        // What is mounted into a machine is read through the laptop and other machines.
+        read += container.mounts.map { LabPath($0.target, in: .disk(node: machine.index)) }
+      }
+    }
+    return realPaths(overlapping: read)
+  }
+
+  private func realPaths(overlapping paths: [LabPath]) -> [LabPath] {
+    realRecords.paths.filter { paths.contains(where: $0.overlaps) }
+  }
+
+  private func mountedPaths(of container: Container, on host: HostID) -> [LabPath] {
+    container.mounts.compactMap { mount in
+      let share = shareMounts.first { $0.host == host && mount.kind == .volume && $0.volume == mount.source }
+      if let share { return location(ofFolder: share.path, at: share.server) }
+      return self[host].engine.location(of: mount, onNode: host.index)
+    }
+  }
+
+  /// Returns where a file server stores a folder; nil if that is the writable layer of its container.
+  func location(ofFolder folder: String, at server: ServerLocation) -> LabPath? {
+    switch server {
+    case .outside: return LabPath(folder, in: .outsideServers)
+    case .node(let host): return LabPath(folder, in: .disk(node: host.index))
+    case .container(let host, let id):
+      let enclosing = self[host].engine.container(id)?.mounts.filter { FileTree.path(folder, isWithin: $0.target) }
+      guard let mount = enclosing?.max(by: { $0.target.count < $1.target.count }) else { return nil }
+      return self[host].engine.location(of: mount, onNode: host.index)?
+        .appending(String(folder.dropFirst(mount.target.count)))
+    }
+  }
+
+  mutating func recordTakeover(of path: LabPath) {
+    // The paths of removed volumes go here, so that the list does not grow with each container.
+    let kept = realRecords.paths.filter { !path.contains($0) && files(in: $0.fileSystem) != nil }
+    realRecords.paths = kept + [path]
+    if let node = path.fileSystem.node { shareRealLabFacts(with: HostID(node)) }
+  }
+
+  /// Gives up the real engine's files of a machine whose disk is erased.
+  mutating func dropRealPaths(on host: HostID) { realRecords.paths.removeAll { $0.fileSystem.node == host.index } }
+
+  mutating func applyRealChanges(_ changes: FileTreeChanges, to fileSystem: LabFileSystem) {
+    guard files(in: fileSystem) != nil else { return }
+    switch fileSystem {
+    case .disk(let node): applyFileChanges(changes, to: HostID(node))
+    case .volume(let node, let name, _):
+      let now = now
+      wakeHealthChecks(of: HostID(node))
+      wakeProbes(using: .cluster)
+      nodeSlots[HostID(node)].node.mutateEngineWithoutEvents { $0.applyChanges(changes, toVolume: name, at: now) }
+    case .outsideServers: outsideFiles.apply(changes)
+    }
+  }
+}

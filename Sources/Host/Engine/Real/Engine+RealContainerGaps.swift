@@ -1,0 +1,42 @@
+import EngineTypes
+import SimBase
+
+/// Lists, for `status`, the models in a lab with real containers, and the settings that real containers do not get.
+extension Engine {
+  var realContainerGaps: [UnsimulatedFeature] {
+    disk.containers.flatMap { number, container -> [UnsimulatedFeature] in
+      guard container.state.isRunning, !isNodeContainer(number) else { return [] }
+      let name = container.task?.value.serviceName ?? container.name
+      return realContainerGaps(of: container, number: number).map { UnsimulatedFeature(name, $0) }
+    }
+  }
+
+  private func realContainerGaps(of container: Container, number: ContainerNumber) -> [String] {
+    if let reason = reasonForModel(ofRealContainer: container.id) { return [reason] }
+    if runsOnRealDocker(number) {
+      return ignoredSettings(of: container) + container.mounts.compactMap(gap(ofRealMount:))
+    }
+    return config.real == .all ? ["runs as a model, since its image is simulated"] : []
+  }
+
+  private func ignoredSettings(of container: Container) -> [String] {
+    let host = container.host.value
+    let limits = host.blockIO
+    let rates = [limits.readBytes, limits.writtenBytes, limits.reads, limits.writes]
+    let settings: [(name: String, isSet: Bool)] = [
+      ("DNS servers", host.dns?.isEmpty == false), ("block I/O limits", rates.contains { $0?.isEmpty == false }),
+      ("OOM settings", host.oomScoreAdjustment != 0 || host.isOOMKillDisabled),
+    ]
+    let texts = settings.filter(\.isSet).map { "its \($0.name) do not reach its real program" }
+    return texts + [host.logDriverGap].compactMap(\.self)
+  }
+
+  private func gap(ofRealMount mount: Mount) -> String? {
+    if mount.isBindOfEngineData { return "a real container sees an empty folder in place of \(mount.source)" }
+    if mount.isBindOfSketchedPath(in: disk.machineFiles) {
+      return "its node has nothing in \(mount.source), so unless you share that, it sees its image's \(mount.target)"
+    }
+    guard mount.kind == .volume, case .share = storage(ofVolume: mount.source) else { return nil }
+    return "its volume \(mount.source) goes on working while the file server is away, where real programs would hang"
+  }
+}

@@ -1,0 +1,34 @@
+import SimBase
+
+/// The settings that would let a real container reach the user's machine in place of its node.
+extension HostConfig {
+  /// The Linux capabilities that a real container may have: Docker's default set, plus three others. None of them
+  /// affects anything outside the container.
+  private static let capabilitiesOfRealContainers: [String] = [
+    "AUDIT_WRITE", "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "MKNOD", "NET_BIND_SERVICE", "NET_RAW",
+    "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT", "IPC_LOCK", "NET_ADMIN", "SYS_PTRACE",
+  ]
+
+  /// Names the first setting that a real container may not have; nil if there is none.
+  public var settingRefusedToRealContainers: String? {
+    let modes = [pidMode, ipcMode, utsMode, usernsMode, cgroupnsMode]
+    let added = (capAdd ?? []).map { $0.uppercased().replacing("CAP_", with: "") }
+    let capability = added.first { !Self.capabilitiesOfRealContainers.contains($0) }
+    let settings: [(isAsked: Bool, name: String)] = [
+      (isPrivileged, "--privileged"), (capability != nil, "--cap-add \(capability ?? "")"),
+      (devices?.isEmpty == false, "--device"), (networkMode == "host", "the network `host`"),
+      (modes.contains("host"), "a namespace of its node"),
+      (!pidMode.isEmpty || ipcMode.contains(":"), "the processes or the IPC of another"),
+      ((securityOptions ?? []).contains { !$0.hasPrefix("no-new-privileges") }, "--security-opt"),
+      ((mounts ?? []).contains { $0.kind == .image }, "an image as a mount"),
+    ]
+    return settings.first(where: \.isAsked)?.name
+  }
+
+  /// Whether the container binds its node's root folder, or anything in `/proc` or `/sys`.
+  var bindsSystemFolder: Bool { requestedMounts.contains { $0.kind == .bind && Mount.isSystemFolder($0.source) } }
+
+  var bindsDockerSocket: Bool { requestedMounts.contains { $0.isBindOfNodeSocket || $0.isBindOfSocketFolder } }
+
+  private var requestedMounts: [Mount] { (binds ?? []).compactMap { try? Mount(bindOption: $0) } + (mounts ?? []) }
+}

@@ -1,0 +1,99 @@
+import EngineTypes
+import SimBase
+
+/// What an Engine API request needs from the real Docker engine. The request waits for the last `RealEngineReply`.
+public enum RealEngineCall: Sendable {
+  /// Tells the nodes about the real engine's new images.
+  case reportImages
+  /// Protects the image with this ID from deletion, since the lab is about to give it another name.
+  case holdImage(String)
+  /// Updates the lab's copy of the real containers' files that a simulated container shows.
+  case refreshFiles(ContainerID)
+  /// Lets the real engine answer the request.
+  case forward(ForwardedRequest)
+}
+
+/// A client's request that only the real engine can answer, such as one for files, statistics or a build.
+public struct ForwardedRequest: Sendable {
+  /// The object to whose API path on the real engine the request's target is appended.
+  public enum Subject: Sendable {
+    case engine
+    case container(ContainerID)
+    case exec(ExecID)
+    /// A commit, which names its container in the query.
+    case commit(ContainerID)
+  }
+
+  public enum Effect: Sendable, Equatable {
+    case none
+    /// The request reads or writes a container's files, also in its mounts.
+    case copiesFiles
+    /// The request makes images. These are the names that it asks for.
+    case makesImages(names: [String])
+    case logsIn
+  }
+
+  public var subject: Subject
+  public var request: EngineRequest
+  public var effect: Effect
+  /// The IDs of the real images that the request may use, by their names on the simulated node.
+  public var imageIDsByName: SortedMap<String, String> = [:]
+
+  public init(_ request: EngineRequest, about subject: Subject, effect: Effect = .none) {
+    self.request = request
+    self.subject = subject
+    self.effect = effect
+  }
+
+  /// Whether the real engine does something that the lab cannot restrict. A build, for example, can use the machine's
+  /// network and replace the user's images.
+  public var actsOutsideLab: Bool {
+    switch effect {
+    case .makesImages, .logsIn: true
+    case .none, .copiesFiles: false
+    }
+  }
+
+  /// Whether the body is the client's own. The lab writes that of a commit.
+  public var hasClientsBody: Bool { if case .commit = subject { false } else { true } }
+}
+
+/// A part of the reply to a `RealEngineCall`. Only a forwarded request has a head and bytes.
+public enum RealEngineReply: Sendable, Equatable {
+  case head(EngineResponse)
+  case bytes([UInt8])
+  case end
+  /// The error that prevented or interrupted the response.
+  case failure(String)
+}
+
+/// What an engine must know about the rest of a lab with real containers. `World` keeps it current.
+public struct RealLabFacts: Sendable {
+  /// The names and addresses of the lab's machines.
+  public var machineNames: [String] = []
+  /// The names of the images that all nodes have, although they were built in the lab and never pushed.
+  public var unpushedImages: [String] = []
+  /// This engine's volumes whose files the real engine stores.
+  public var realVolumes: [String] = []
+  /// Who has sent the request that the engine is about to handle.
+  public var client: Client = .outside
+
+  public enum Client: Sendable {
+    /// A program on the user's computer.
+    case outside
+    /// A command at a machine's prompt.
+    case shell
+    /// A container, which may do less than the lab's user.
+    case container
+  }
+
+  public init() {}
+
+  /// Says how a real swarm would differ for a service with this image; nil if it would not.
+  public func warning(aboutImage image: String) -> String? {
+    let reference = try? ImageReference(String(image.prefix { $0 != "@" }))
+    guard let name = reference?.withDefaultTag.familiar, unpushedImages.contains(name) else { return nil }
+    return "\(name) was never pushed, so a real swarm would run it only where it was built, and would not roll out a "
+      + "rebuild; a lab with `--images per-node` does the same"
+  }
+}

@@ -1,0 +1,125 @@
+import Engine
+import EngineTypes
+import NIOCore
+import SimBase
+
+/// The lab's connection to the one container through which it reads and writes its volumes on the real engine. The
+/// container runs `FileSidecarProgram`, has no network, and mounts only those volumes.
+///
+/// Mounts are fixed when a container is created, so it is created anew when another volume is needed. Its owner makes
+/// one call at a time.
+@RealContainerActor final class FileSidecar {
+  private let engine: RealEngineClient
+  private let image: SidecarImage
+  private let loop: any EventLoop
+  private var connection: DuplexStream?
+  private var streams: StreamFrameCodec = StreamFrameCodec()
+  private var replies: StreamFrameCodec = StreamFrameCodec()
+  /// The volumes that the running container has.
+  private var mountedVolumes: Set<String> = []
+  private var isCreating: Bool = false
+  private var isClosed: Bool = false
+
+  nonisolated init(_ engine: RealEngineClient, image: SidecarImage, on loop: any EventLoop) {
+    self.engine = engine
+    self.image = image
+    self.loop = loop
+  }
+
+  var containerName: String { engine.resourceName(for: "files-plug", onNode: "lab") }
+
+  /// Returns where the sidecar has a folder of a volume.
+  nonisolated static func path(of location: RealLocation) -> String {
+    "/volumes/\(location.volume)\(location.path == "/" ? "" : location.path)"
+  }
+
+  /// Returns the replies in order. A request's own failure is in its reply.
+  func send(_ requests: [FileSidecarRequest], using volumes: Set<String>) async throws -> [FileSidecarReply] {
+    if requests.isEmpty { return [] }
+    // The container may have been removed while it was idle. A listing finds that out, and changes nothing.
+    if connection != nil, (try? await exchange([FileSidecarRequest(.list, "/none")])) == nil { try await stop() }
+    if connection == nil || !volumes.isSubset(of: mountedVolumes) { try await start(with: volumes) }
+    return try await exchange(requests)
+  }
+
+  /// Like `send`, but throws if any request fails.
+  @discardableResult
+  func perform(_ requests: [FileSidecarRequest], using volumes: Set<String>) async throws -> [FileSidecarReply] {
+    let replies = try await send(requests, using: volumes)
+    if let error = replies.lazy.compactMap(\.error).first { throw RealEngineError(error) }
+    return replies
+  }
+
+  /// Lets go of a volume, so that it can be removed.
+  func release(_ volume: String) async throws {
+    if connection == nil || mountedVolumes.contains(volume) { try await stop() }
+    mountedVolumes.remove(volume)
+  }
+
+  /// Waits for a creation that is under way, and refuses later ones, so that no container appears after the lab's end.
+  func close() async {
+    isClosed = true
+    while isCreating { await sleepFor(milliseconds: 20) }
+  }
+
+  private func start(with needed: Set<String>) async throws {
+    let volumes = mountedVolumes.union(needed)
+    try await stop()
+    let mounts: [JSON] = volumes.sorted().map { name in
+      let folder = Self.path(of: RealLocation(volume: name, path: "/"))
+      return [
+        "Type": "volume", "Source": .string(name), "Target": .string(folder),
+        "VolumeOptions": ["Labels": engine.labels, "NoCopy": true],
+      ]
+    }
+    let host: JSON = [
+      "NetworkMode": "none", "LogConfig": ["Type": "none"], "Mounts": .array(mounts), "CapDrop": ["ALL"],
+      "CapAdd": ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"],
+    ]
+    let body: JSON = [
+      "Image": .string(try await image.findOrCreateImageID()), "Env": [.string(SidecarImage.libraryPath)],
+      "Cmd": JSON(texts: [NetworkSidecarProgram.path, FileSidecarProgram.argument]), "OpenStdin": true,
+      "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": host,
+      "Labels": engine.labels.addingFields(of: ["swarmlab.node": "lab", "swarmlab.name": "files"]),
+    ]
+    try await createContainer(body)
+    connection = try await engine.attachAndStart(containerName, on: loop)
+    mountedVolumes = volumes
+  }
+
+  private func createContainer(_ body: JSON) async throws {
+    if isClosed { throw RealEngineError("the lab is stopping") }
+    isCreating = true
+    defer { isCreating = false }
+    try await engine.requestJSON(method: "POST", target: "/containers/create?name=" + containerName, body: body)
+  }
+
+  private func stop() async throws {
+    connection.take()?.close()
+    (streams, replies) = (StreamFrameCodec(), StreamFrameCodec())
+    try await engine.requestIgnoringNotFound(method: "DELETE", target: "/containers/\(containerName)?force=1")
+  }
+
+  private func exchange(_ requests: [FileSidecarRequest]) async throws -> [FileSidecarReply] {
+    for request in requests {
+      connection?.write(StreamFrameCodec.encodeFrame(streamType: 0, payload: request.archived()))
+    }
+    var received: [FileSidecarReply] = []
+    var errorOutput = ""
+    while received.count < requests.count {
+      guard let bytes = await connection?.read() else {
+        throw RealEngineError("the container \(containerName) has ended on the real engine. \(errorOutput)".trimmed())
+      }
+      for (stream, piece) in streams.decode(bytes) {
+        guard stream == 1 else {
+          errorOutput = String(decoding: piece, as: UTF8.self)
+          continue
+        }
+        received += replies.decode(piece).map {
+          FileSidecarReply(archived: $0.bytes) ?? .init(error: "a damaged reply")
+        }
+      }
+    }
+    return received
+  }
+}

@@ -1,0 +1,35 @@
+import Crypto
+import Engine
+import EngineTypes
+import SimBase
+
+/// A container's mounts as the real engine gets them.
+struct ResolvedMounts {
+  /// A part of the lab's files that the container mounts.
+  struct Use {
+    let path: LabPath
+    let isWritable: Bool
+    /// Whether the engine gets a path on its own machine, in which it would follow links.
+    let isBoundByPath: Bool
+  }
+
+  /// The objects of `HostConfig.Mounts`, without the node's socket and the secrets.
+  var mounts: [JSON] = []
+  var socketsAndSecrets: [JSON] = []
+  /// The fields of `HostConfig.Tmpfs`.
+  var tmpfs: [JSON.Field] = []
+  var uses: [Use] = []
+  /// The paths of the user's machine that are bound.
+  var sharedSources: [String] = []
+  var nodeSocket: String?
+
+  /// Identifies what the mounts lead to, since an existing container cannot be given others.
+  var digest: String { String(SHA256.hexDigest(JSON.array(mounts).text).prefix(16)) }
+
+  var boundPaths: [LabPath] { uses.filter(\.isBoundByPath).map(\.path) }
+
+  /// Returns whether the container could replace one of these paths, or a folder above it, by a link.
+  func canReplace(anyOf paths: [LabPath]) -> Bool {
+    uses.contains { use in use.isWritable && paths.contains { use.path.contains($0) && use.path != $0 } }
+  }
+}

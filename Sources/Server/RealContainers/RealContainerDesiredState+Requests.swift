@@ -1,0 +1,67 @@
+import Engine
+import EngineTypes
+import SimBase
+
+/// Builds the create requests for the real engine. Only the settings listed here are passed on, so that a stack file
+/// written for a disposable node cannot gain access to the user's machine.
+extension RealContainerDesiredState {
+  static func unsupportedOptionMessage(of option: String) -> String {
+    "a real container of a lab cannot have \(option): leave that out, or keep its image simulated"
+  }
+
+  /// Returns the body of the request that creates this container on the real engine. It omits logging, health checks
+  /// and restart policies, which the simulated node handles.
+  func containerCreateBody(sidecarID: String, mounts: ResolvedMounts) -> JSON {
+    let config = container.config.value
+    let host = container.host.value
+    let ulimits: [JSON] = (host.limits ?? []).map {
+      ["Name": .string($0.name), "Soft": .int($0.soft), "Hard": .int($0.hard)]
+    }
+    let machine: JSON = [
+      "NetworkMode": .string("container:" + sidecarID), "LogConfig": ["Type": "none"],
+      "Mounts": .array(mounts.mounts + mounts.socketsAndSecrets), "Tmpfs": .object(mounts.tmpfs),
+      "ReadonlyRootfs": .bool(host.isReadOnly), "Init": .bool(host.usesInit ?? false),
+      "CapAdd": JSON(texts: host.capAdd), "CapDrop": JSON(texts: host.capDrop), "GroupAdd": JSON(texts: host.groupAdd),
+      "SecurityOpt": JSON(texts: host.securityOptions), "ShmSize": .int(host.shmSize), "Ulimits": .array(ulimits),
+      "Sysctls": .object(host.sysctls.map { JSON.Field($0.key, .string($0.value)) }),
+      "ConsoleSize": .array(host.consoleSize.map { .int(Int64($0)) }),
+    ]
+    // The node has already merged in a real image's settings, so a missing entrypoint must override the image's.
+    let entrypoint = config.entrypoint ?? (image.hasPrefix("sha256:") ? [""] : nil)
+    return [
+      "Image": .string(image), "Entrypoint": JSON(texts: entrypoint), "Cmd": JSON(texts: config.command),
+      "Env": JSON(texts: linkVariables + config.env), "User": .string(config.user),
+      "WorkingDir": .string(config.workingDirectory),
+      "Tty": .bool(config.tty), "OpenStdin": .bool(config.openStdin), "StdinOnce": .bool(config.stdinOnce),
+      "StopSignal": .string(config.stopSignal ?? ""), "Healthcheck": ["Test": ["NONE"]],
+      "HostConfig": machine.addingFields(of: limits),
+    ]
+  }
+
+  /// The resource limits, which `docker update` can change.
+  var limits: JSON {
+    let host = container.host.value
+    return [
+      "Memory": .int(host.memory), "MemorySwap": .int(host.memorySwap),
+      "MemoryReservation": .int(host.memoryReservation),
+      "NanoCpus": .int(host.nanoCPUs), "CpuShares": .int(host.cpuShares), "CpuPeriod": .int(host.cpuPeriod),
+      "CpuQuota": .int(host.cpuQuota), "CpusetCpus": .string(host.cpusetCpus), "PidsLimit": .int(host.pidsLimit ?? 0),
+    ]
+  }
+
+  /// Returns the body of the request that creates the network sidecar container. The sidecar joins no real network, and
+  /// exits when the lab disconnects from it.
+  func sidecarCreateBody(image: String) -> JSON {
+    let path = JSON.string(NetworkSidecarProgram.device)
+    let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]
+    let machine: JSON = [
+      "NetworkMode": "none", "LogConfig": ["Type": "none"], "CapDrop": ["ALL"],
+      "CapAdd": ["NET_ADMIN", "NET_BIND_SERVICE"], "Devices": [device],
+    ]
+    return [
+      "Image": .string(image), "Cmd": [.string(NetworkSidecarProgram.path)], "Env": [.string(SidecarImage.libraryPath)],
+      "Hostname": .string(container.hostname), "Domainname": .string(container.config.value.domainname),
+      "OpenStdin": true, "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": machine,
+    ]
+  }
+}

@@ -1,0 +1,29 @@
+import Engine
+import EngineTypes
+import LabStore
+import NIOCore
+import SimBase
+import World
+
+/// What the runtime for real containers needs from the lab's server. It is used on the server's event loop only.
+package protocol RealContainerLab: AnyObject {
+  var currentWorld: World { get }
+  /// The mapping between the lab's virtual instants and calendar dates.
+  var epoch: VirtualTimeEpoch { get }
+  /// Journals and applies an event about files at once.
+  func apply(_ event: RealDockerEngineEvent)
+  /// Writes the lab's state to disk.
+  func persist() throws
+}
+
+/// The runtime's way to the lab's server from its own actor.
+struct LabAccess: Sendable {
+  private let lab: NIOLoopBound<any RealContainerLab>
+
+  init(_ lab: any RealContainerLab, on loop: any EventLoop) { self.lab = NIOLoopBound(lab, eventLoop: loop) }
+
+  /// Runs `body` between two events of the simulation.
+  func run<Value: Sendable>(_ body: @escaping @Sendable (any RealContainerLab) throws -> Value) async throws -> Value {
+    try await lab.eventLoop.submit { [lab] in try body(lab.value) }.get()
+  }
+}

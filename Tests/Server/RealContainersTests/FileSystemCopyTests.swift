@@ -1,0 +1,168 @@
+import Foundation
+import OSSupport
+import Shell
+import SimBase
+import Testing
+
+@testable import RealContainers
+
+/// The simulation's copy of a folder and a real folder, joined by the file sidecar's own code.
+@Suite final class FileSystemCopyTests {
+  private let root: String
+  private var files = FileTree()
+  private var copy: FileSystemCopy
+
+  init() throws {
+    root = (FileManager.default.temporaryDirectory.path + "/" + UUID().uuidString).resolvingLinks
+    try Files.makeFolder(root + "/data")
+    copy = FileSystemCopy(root: root, files: files)
+    refresh()
+  }
+
+  deinit { try? FileManager.default.removeItem(atPath: root) }
+
+  private func write() {
+    // Only root may give files to another user.
+    for (path, _) in files.storedEntries(from: "/data") {
+      try? files.setOwner(of: path, user: getuid(), group: getgid())
+    }
+    let requests = copy.requests(toWrite: files, in: ["/data"])
+    let replies = requests.map(FileSidecarProgram.answer)
+    #expect(replies.compactMap(\.error) == [])
+    copy.synchronized = files
+    copy.record(replies, to: requests)
+  }
+
+  /// Returns the number of bytes that were read.
+  @discardableResult
+  private func refresh(entryLimit: Int = FileSystemCopy.entryLimit) -> Int {
+    let listing = FileSidecarProgram.answer(FileSidecarRequest(.list, root + "/data", limit: entryLimit)).files
+    let contents = copy.requests(toLoad: listing).map(FileSidecarProgram.answer)
+    files.apply(copy.changes(in: "/data", listing: listing, contents: contents, epoch: .fixed))
+    copy.synchronized = files
+    copy.recordRefresh(of: "/data", listing: listing, contents: contents)
+    return contents.reduce(0) { $0 + $1.bytes.count }
+  }
+
+  private var realListing: [String] {
+    let manager = FileManager.default
+    return (manager.subpaths(atPath: root + "/data") ?? []).map { name in
+      let path = "\(root)/data/\(name)"
+      if let target = try? manager.destinationOfSymbolicLink(atPath: path) { return "/data/\(name) -> \(target)" }
+      let mode = (try? manager.attributesOfItem(atPath: path))?[.posixPermissions] as? Int ?? 0
+      let text = Files.isFolder(path) ? "folder" : String(decoding: (try? Files.read(path)) ?? [], as: UTF8.self)
+      return "/data/\(name) \(mode) \(text)"
+    }.sorted()
+  }
+
+  private var copiedListing: [String] {
+    files.storedEntries(from: "/data").dropFirst().map { path, entry in
+      if case .link(let target) = entry.content { return "\(path) -> \(target)" }
+      return "\(path) \(entry.mode) \(entry.isDirectory ? "folder" : files.readText(path) ?? "unloaded")"
+    }.sorted()
+  }
+
+  @Test("random changes on either side arrive on the other", arguments: 1...8 as ClosedRange<UInt64>)
+  func randomChanges(seed: UInt64) {
+    var rng = SeededRNG(seed: seed, label: "files")
+    var changeCounts = [0, 0]
+    for step in 1...120 {
+      func randomPath() -> String {
+        "/data" + (0...rng.int(in: 0..<2)).map { _ in "/" + ["a", "b", "c"][rng.int(in: 0..<3)] }.joined()
+      }
+      let (path, other, action, side) = (randomPath(), randomPath(), rng.int(in: 0..<7), rng.int(in: 0..<2))
+      let before = realListing
+      let text = Array(String(repeating: "x", count: step).utf8)
+      if side == 0 { changeCopy(action, path, other, text) } else { changeRealFolder(action, path, other, text) }
+      let expected = side == 0 ? copiedListing : realListing
+      write()
+      refresh()
+      #expect(realListing == expected && copiedListing == expected, "seed \(seed), step \(step)")
+      if expected != before { changeCounts[side] += 1 }
+    }
+    #expect(changeCounts.allSatisfy { $0 >= 3 }, "\(changeCounts)")
+  }
+
+  /// A change that is impossible, such as a write below a file, is one more input.
+  private func changeCopy(_ action: Int, _ path: String, _ other: String, _ text: [UInt8]) {
+    switch action {
+    case 0: try? files.write(path, contents: text, at: .zero)
+    case 1: try? files.append(path, contents: text, at: .zero)
+    case 2: try? files.makeDirectory(path, at: .zero)
+    case 3: try? files.remove(path, recursive: true)
+    case 4: try? files.move(path, to: other)
+    case 5: try? files.createSymlink(path, to: "none/further", at: .zero)
+    default: try? files.setMode(of: path, to: 0o750)
+    }
+  }
+
+  private func changeRealFolder(_ action: Int, _ path: String, _ other: String, _ text: [UInt8]) {
+    switch action {
+    case 0, 1: try? Data(text).write(to: URL(fileURLWithPath: root + path))
+    case 2: mkdir(root + path, 0o755)
+    case 3: try? FileManager.default.removeItem(atPath: root + path)
+    case 4: rename(root + path, root + other)
+    case 5: symlink("none/further", root + path)
+    default: chmod(root + path, 0o700)
+    }
+  }
+
+  @Test("an append keeps what a real program has appended since the last refresh") func appends() throws {
+    try files.write("/data/log", contents: Array("one ".utf8), at: .zero)
+    write()
+    try Data("one real ".utf8).write(to: URL(fileURLWithPath: root + "/data/log"))
+    try files.append("/data/log", contents: Array("shell".utf8), at: .zero)
+    write()
+    refresh()
+    #expect(files.readText("/data/log") == "one real shell")
+  }
+
+  @Test("of a large folder only the small files are read, and an unchanged file is not read again")
+  func largeFolder() throws {
+    try Files.write(Array("small".utf8), to: root + "/data/settings")
+    try Files.write([], to: root + "/data/table")
+    #expect(truncate(root + "/data/table", 1 << 30) == 0)
+    #expect(refresh() == 5)
+    #expect(refresh() == 0)
+    #expect(files.readText("/data/settings") == "small" && files.entry("/data/table")?.size == 1 << 30)
+    #expect(throws: FileError.unloaded) { try self.files.read("/data/table") }
+    #expect(throws: FileError.unloaded) { try self.files.move("/data", to: "/other") }
+    #expect(FileTree(archived: files.archived()) == files)
+    try files.setMode(of: "/data/table", to: 0o640)
+    write()
+    refresh()
+    #expect(files.entry("/data/table").map { [$0.size, Int($0.mode)] } == [1 << 30, 0o640])
+  }
+
+  @Test("a folder beyond the limit of entries says so, and keeps its files") func unlistedFolder() throws {
+    try Files.makeFolder(root + "/data/many")
+    for name in 1...9 { try Files.write([], to: "\(root)/data/many/\(name)") }
+    refresh(entryLimit: 5)
+    #expect(try files.listDirectory("/data/many") == [FileSystemCopy.unlistedEntriesName])
+    #expect(throws: FileError.unloaded) { try self.files.move("/data/many", to: "/data/moved") }
+    write()
+    #expect(Files.allEntryNames(in: root + "/data/many").count == 9)
+  }
+
+  @Test("no request follows a link") func links() throws {
+    try Files.makeFolder(root + "/outside")
+    try Files.write([1], to: root + "/outside/key")
+    symlink(root + "/outside", root + "/data/link")
+    var entry = FileEntry(.file([2]), mode: 0o600, modified: .zero)
+    (entry.user, entry.group) = (getuid(), getgid())
+    let path = root + "/data/link/key"
+    #expect(FileSidecarProgram.answer(FileSidecarRequest(.list, path, limit: 9)).files.isEmpty)
+    #expect(FileSidecarProgram.answer(FileSidecarRequest(.read, path, limit: 9)).error != nil)
+    #expect(FileSidecarProgram.answer(FileSidecarRequest(.write, path, entry: entry)).error != nil)
+    for removed in [path, root + "/data/link"] { _ = FileSidecarProgram.answer(FileSidecarRequest(.remove, removed)) }
+    #expect(try Files.read(root + "/outside/key") == [1])
+  }
+
+  @Test("a file that both sides had before the first mount is kept in both versions") func conflict() throws {
+    try Files.write([1], to: root + "/data/dump")
+    var entry = FileEntry(.file([2]), mode: 0o600, modified: .zero)
+    (entry.user, entry.group) = (getuid(), getgid())
+    _ = FileSidecarProgram.answer(FileSidecarRequest(.add, root + "/data/dump", entry: entry))
+    #expect(try ["dump", "dump.orig"].map { try Files.read("\(root)/data/\($0)") } == [[1], [2]])
+  }
+}
