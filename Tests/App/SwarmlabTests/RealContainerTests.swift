@@ -6,7 +6,7 @@ import Testing
     "a lab is not created if real containers are unavailable, and the error says why",
     arguments: [
       ("--containers real", "real"), ("--containers real --speed 2", "real time"),
-      ("--share /srv", "add --containers real"),
+      ("--share /srv", "add --containers real"), ("--images per-node", "add --containers real"),
       ("--real-image redis:7", "without a tag"),
       ("--containers real --engine no-such-context", "not an engine that a lab can use"),
     ])
@@ -18,5 +18,11 @@ import Testing
     #expect(result.code != 0)
     #expect(result.error.contains(reason))
     #expect(!FileManager.default.fileExists(atPath: command.home + "/labs/lab"))
+  }
+
+  @Test("simulated containers keep the contract that real ones are held to", .enabled(if: Command.has("python3")))
+  func contract() throws {
+    let script = Command.repository + "/Tests/Integration/contract.py"
+    _ = try Command().script("python3 -B \(script) \(Command.binary) simulated socket shell ssh labfile")
   }
 }

@@ -1,0 +1,76 @@
+"""real_builds.py BINARY: where an image that is built in a lab with real containers is, and where it runs."""
+
+import sys
+
+from dockerd import Dockerd, isolate
+from lab_commands import LabCommands, eventually, expect, expect_within, run_checks
+
+# Only a real busybox has `bc`.
+DOCKERFILE = 'FROM busybox\nRUN echo {0}*7 | bc >/result\nCMD ["cat", "/result"]\n'
+
+
+def build(lab, name, factor, on="manager1"):
+    lab.check("exec", on, "sh", "-c", f"mkdir -p app; cat >app/Dockerfile; docker build -q -t {name} app",
+              text=DOCKERFILE.format(factor))
+
+
+def on_laptop(lab, script):
+    return lab.check("shell", "-c", "set -e; " + script)
+
+
+def shared_images_run_everywhere_with_a_warning(lab, engine):
+    build(lab, "shared:1", 6)
+    expect(lab.shell("docker run --rm shared:1", on="worker1"), "42")
+    create = "docker service create -d --stop-signal KILL --name {0} {1} sleep 9999"
+    expect_within(lab.shell(create.format("own", "shared:1")), "shared:1 was never pushed")
+    eventually(lambda: "own: shared:1 was never pushed" in lab.check("status"))
+    assert "pushed" not in lab.shell(create.format("public", "busybox"))
+    lab.shell("docker service rm own public")
+
+
+def the_laptop_builds_and_runs_real_images(lab, engine):
+    (lab.folder / "Dockerfile").write_text(DOCKERFILE.format(3))
+    on_laptop(lab, "docker build -q -t mine .")
+    expect(on_laptop(lab, "docker run --rm mine"), "21")
+    expect_within(on_laptop(lab, 'docker run --rm -v "$PWD:/p" busybox cat /p/Dockerfile'), "FROM busybox")
+
+
+def the_laptop_keeps_its_models(lab, engine):
+    """Machines, and the images and settings that the real engine cannot have, work as in a simulated lab."""
+    (lab.folder / "Dockerfile").write_text("FROM docker:dind\nRUN echo own >/note\n")
+    on_laptop(lab, "docker build -q -t machine . && docker run -d --privileged --name extra machine")
+    eventually(lambda: lab.shell("docker info -f {{.OSType}}; cat /note", on="extra").split() == ["linux", "own"])
+    on_laptop(lab, "docker run -d --name web nginx:alpine; docker run -d --name raw --network host busybox sleep 9999")
+    expect_within(lab.check("status"), "web: runs as a model", "raw: runs as a model")
+
+
+def an_image_stays_on_its_node_until_it_is_pushed(lab, engine):
+    build(lab, "team/app:1", 6)
+    expect(lab.shell("docker run --rm team/app:1; docker inspect -f {{.RepoDigests}} team/app:1").split(), ["42", "[]"])
+    expect(lab.shell("docker images -q", on="worker1"), "")
+    lab.kill_and_wait()
+    lab.check("up")
+    expect_within(lab.shell("docker run --rm team/app:1", on="worker1"), "pull access denied")
+    build(lab, "team/app:1", 5, on="worker1")
+    expect([lab.shell("docker run --rm team/app:1", on=node) for node in ["manager1", "worker1"]], ["42", "35"])
+    lab.shell("docker push team/app:1")
+    expect(lab.shell("docker run -q --pull always --rm team/app:1", on="worker1"), "42")
+
+
+def main():
+    isolate()
+    with Dockerd() as engine:
+        options = ["--workers", "1", "--containers", "real", "--context", engine.host]
+        with LabCommands(sys.argv[1], *options) as lab:
+            checks = [
+                shared_images_run_everywhere_with_a_warning, the_laptop_builds_and_runs_real_images,
+                the_laptop_keeps_its_models,
+            ]
+            run_checks(checks, lab, engine)
+        with LabCommands(sys.argv[1], *options, "--images", "per-node") as lab:
+            run_checks([an_image_stays_on_its_node_until_it_is_pushed], lab, engine)
+        expect_within(str(engine.ask("GET", "/images/json")), "shared:1", "mine:latest")
+
+
+if __name__ == "__main__":
+    main()
