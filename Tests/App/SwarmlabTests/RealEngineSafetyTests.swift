@@ -76,7 +76,7 @@ struct RealEngineSafetyTests {
       of: """
         mkdir -p "$SWARMLAB_HOME"
         tar -C "$SWARMLAB_HOME" -xzf \(Command.repository)/Tests/Data/Released/RealContainers/format-7.tar.gz
-        sed -i "s|unix:///run/engine.sock|$DOCKER_HOST|" "$SWARMLAB_HOME"/lab/lab.json*
+        sed -i.old "s|unix:///run/engine.sock|$DOCKER_HOST|" "$SWARMLAB_HOME"/lab/lab.json*
         swarmlab up >&2
         swarmlab exec manager1 sh -c 'cat /srv/site/index; stat -c %u:%g /srv/site/index'
         swarmlab exec manager1 sh -c 'cd /var/lib/docker/volumes/data/_data; cat settings; stat -c %s table'
