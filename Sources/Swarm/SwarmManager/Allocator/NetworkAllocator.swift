@@ -245,9 +245,6 @@ struct NetworkAllocator: Sendable {
     }
   }
 
-  /// Returns whether a task currently holds addresses.
-  func hasAllocation(for task: TaskID) -> Bool { tasks.contains(task) }
-
   /// Allocates an address on each of a task's networks, atomically.
   mutating func allocate(_ task: inout SwarmTask) throws(AllocationError) {
     for index in task.networks.indices {
@@ -259,7 +256,8 @@ struct NetworkAllocator: Sendable {
         throw error
       }
     }
-    tasks[task.id] = EmptyMapValue()
+    // A task without networks is never deallocated, so its entry would stay forever.
+    if !task.networks.isEmpty { tasks[task.id] = EmptyMapValue() }
   }
 
   /// Frees a task's addresses.
