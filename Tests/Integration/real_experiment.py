@@ -128,9 +128,13 @@ def check_interruption(project):
 
 
 def check_error(project):
-    (project.folder / "invalid.yml").write_text("services: {ledger: {volumes: ['/usr/share:/data']}}")
-    _, errors = finish(project.start(*CLUSTER, "-c", "invalid.yml", "--containers", "real"), status=2)
-    assert "s_ledger cannot start" in errors and "--share /usr/share" in errors, errors
+    shared = project.folder / "shared"
+    shared.mkdir()
+    (shared / "link").symlink_to("/usr/share")
+    (project.folder / "invalid.yml").write_text("services: {ledger: {volumes: ['./shared/link:/data']}}")
+    process = project.start(*CLUSTER, "-c", "invalid.yml", "--containers", "real", "--share", str(shared))
+    _, errors = finish(process, status=2)
+    assert "s_ledger cannot start" in errors and "share /usr/share" in errors, errors
 
 
 def check_question_on_manager(project):
