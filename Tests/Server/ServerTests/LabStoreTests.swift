@@ -59,7 +59,7 @@ import Testing
       #expect(!state.needsCompaction)
       try state.appendChanges(serverState: serverState, changes: [[1], [UInt8](repeating: byte, count: 5_000)])
     }
-    #expect(state.needsCompaction && !state.hasMostlyChanges)
+    #expect(state.needsCompaction)
   }
 
   @Test(

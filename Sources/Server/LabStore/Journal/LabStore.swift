@@ -31,9 +31,8 @@ package final class LabStore {
   private var threadBefore: Int64
   /// Whether the last state write failed. If so, the next write must contain the whole state.
   private var hasFailed = false
-  /// Whether an input has changed the lab since the last whole state. Recovery from crashes can undo such a change only
-  /// while the state file has the records before it.
-  private var hasUndoableChange: Bool = false
+  /// When an input last changed the lab; nil if none has since the last whole state.
+  private var lastChange: Instant?
   /// State that has been captured from the simulation but not yet written.
   private var parts: [PendingWrite] = []
   /// Whether other threads are writing large blobs.
@@ -41,6 +40,9 @@ package final class LabStore {
   /// The `persist` calls that are waiting for blobs to be written in the background. `synced` says whether the caller
   /// asked for a sync to disk, and `resume` is its completion handler.
   private var waiting: [(synced: Bool, resume: (LabError?) -> Void)] = []
+
+  /// How long the lab must run after a change before that change is no longer suspected of causing a crash.
+  private static let undoPeriod: Duration = .seconds(3_600)
 
   package init(
     world: LabServerSimulation, journal: Journal, state: StateFile, serverState: PersistedLabServerState,
@@ -73,7 +75,7 @@ package final class LabStore {
   /// A request is written to disk at once, so that it can be rejected if the write fails. Other inputs are buffered
   /// until `flushJournal` is called.
   package func recordInput(_ input: JournalInput) throws(LabError) {
-    if input.isChange { hasUndoableChange = true }
+    if input.isChange { lastChange = world.now() }
     try journal.enqueue(JournalRecord(instant: world.now(), replayHash: world.replayHash(), input: input))
     if journal.isFull { markJournalIncomplete() }
     if case .request = input { try journal.flush() }
@@ -92,8 +94,10 @@ package final class LabStore {
 
   /// Writes the lab's changed state to the state file. With `synced`, it also survives a power cut.
   package func persist(syncToDisk synced: Bool) throws(LabError) {
+    // Recovery from crashes can undo a change only while the state file has the records before it.
+    let mayUndo = lastChange.map { world.now() - $0 < Self.undoPeriod } ?? false
     // A caller that waits for the disk, as at the end of a `clock advance`, pays little more for a compact folder.
-    captureStateForNextWrite(compacting: synced && !hasUndoableChange && state.hasMostlyChanges)
+    captureStateForNextWrite(compacting: synced && !mayUndo && state.isWorthCompacting)
     try writePendingState(syncToDisk: synced)
   }
 
@@ -155,7 +159,7 @@ package final class LabStore {
     serverState.journalEnd = journal.length
     serverState.work = workBefore + CurrentProcess.threadTime - threadBefore
     let isWhole = parts.isEmpty && (compacting || hasFailed || state.needsCompaction)
-    if isWhole { hasUndoableChange = false }
+    if isWhole { lastChange = nil }
     parts.append(
       PendingWrite(
         isWhole: isWhole, serverState: serverState,

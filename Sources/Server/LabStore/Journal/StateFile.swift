@@ -103,8 +103,8 @@ package final class StateFile {
   /// Whether the next write should be the whole state.
   package var needsCompaction: Bool { file < 0 || length > limit || changeBytes > mostChangeBytes }
 
-  /// Whether the changes take more room than the whole state, even if the file is still small.
-  var hasMostlyChanges: Bool { changeBytes > wholeBytes }
+  /// Whether the changes add more than an eighth to the whole state, even if the file is still small.
+  var isWorthCompacting: Bool { changeBytes > wholeBytes / 8 }
 
   private var changeBytes: Int { length + blobBytes - wholeBytes }
 
