@@ -118,6 +118,15 @@ extension World {
     switch server {
     case .outside: return outsideFiles
     case .node(let host): return self[host].engine.machineFiles
+    case .container(let host, let id) where self[host].engine.runsOnRealDocker(id):
+      var mounted = FileTree()
+      for target in (self[host].engine.container(id)?.mounts.map(\.target) ?? []).sorted() {
+        guard let source = location(ofFolder: target, at: server), let files = files(in: source.fileSystem) else {
+          continue
+        }
+        mounted.replaceSubtree(with: files.subtree(at: source.path), atPath: target, at: now)
+      }
+      return mounted
     case .container(let host, let id):
       return nodeSlots[host].node.mutateEngineWithoutEvents { try? $0.files(of: .id(id), at: now) } ?? FileTree()
     }
@@ -134,6 +143,13 @@ extension World {
         $0.machineFiles.replaceSubtree(with: tree, atPath: mount.path, at: now)
       }
       syncNodeAndContainerFiles(afterEventAt: host)
+    case .container(let host, let id) where self[host].engine.runsOnRealDocker(id):
+      guard let folder = location(ofFolder: mount.path, at: mount.server), let old = files(in: folder.fileSystem) else {
+        return
+      }
+      var new = old
+      new.replaceSubtree(with: tree, atPath: folder.path, at: now)
+      applyRealChanges(FileTreeChanges(from: old, to: new), to: folder.fileSystem)
     case .container(let host, let id):
       wakeHealthChecks(of: host)
       nodeSlots[host].node.mutateEngineWithoutEvents {

@@ -1,4 +1,3 @@
-import Shell
 import SimBase
 import Workloads
 
@@ -155,22 +154,9 @@ public struct Container: Sendable {
   public internal(set) var boundPorts: [BoundHostPort] = []
   /// The health check results; nil if the container has no health check or has never run.
   public internal(set) var health: Health?
-  /// The storage behind `files`: an array of zero or one file trees. An array is used because an empty one is much
-  /// smaller than a nil `FileTree?`, and most containers have no file tree.
-  var storedFiles: [FileTree] = []
+  var kind: ContainerKind = .simulated(files: [])
   /// The container's stdout and stderr log.
   public internal(set) var log = ContainerLog()
-
-  /// The container's file system. Nil means that it has never been accessed and still equals the image's file system.
-  var files: FileTree? {
-    get { storedFiles.first }
-    _modify {
-      // Move the tree out during the mutation to avoid a copy-on-write.
-      var tree = storedFiles.popLast()
-      defer { if let tree { storedFiles.append(tree) } }
-      yield &tree
-    }
-  }
 
   /// The configured host name, or else the first twelve digits of the container ID.
   public var hostname: String { config.value.hostname.isEmpty ? id.short : config.value.hostname }

@@ -51,7 +51,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     let base = container.state.pid
     let started = container.state.startedAt ?? .zero
-    let own = omitted == .main(number) ? [] : run.process?.processes ?? []
+    let own = omitted == .main(number) ? [] : run.simulated?.process?.processes ?? []
     let title = container.config.value.commandLine.joined(separator: " ")
     // An init process comes first, and the container's own after it.
     let hasInit = usesInitProcess(container)
@@ -84,7 +84,7 @@ extension Engine {
       let pid = base + pidOffset + process.processID
       rows.append(ProcessListRow(containerPID: process.processID, pid: pid, command: process.command, started: started))
     }
-    for index in rows.indices { rows[index].user = Int(run.process?.user ?? 0) }
+    for index in rows.indices { rows[index].user = Int(run.simulated?.process?.user ?? 0) }
     for (key, exec) in memory.execs where exec.host == number && exec.isRunning && exec.pid > 0 && omitted != .exec(key)
     {
       for process in exec.process?.processes ?? [] {
@@ -169,7 +169,7 @@ extension Engine {
     guard [.pgrep, .pidof, .ps].contains(tool) else { return false }
     // A running script is listed as its current command, and not under its own name.
     if memory.running[containerNumber]?.probe?.command.contains(where: { $0.includes(".sh") }) == true,
-      memory.running[containerNumber]?.process?.usesFiles == true
+      memory.running[containerNumber]?.simulated?.process?.usesFiles == true
     {
       return true
     }

@@ -62,15 +62,6 @@ extension Engine {
     return (base.imageName ?? ImagePersonaLibrary.scratch.name, nil)
   }
 
-  /// Creates the container for a build step.
-  public mutating func createBuildStepContainer(
-    _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineClientNotification>
-  ) throws(EngineError) -> ContainerID {
-    let id = try createContainer(spec, at: now, into: &out)
-    if let number = disk.numbers[id] { memory.buildSteps[number] = true }
-    return id
-  }
-
   /// Adds an image to the image store.
   public mutating func storeImage(_ image: Image) { disk.images[image.id] = image }
 

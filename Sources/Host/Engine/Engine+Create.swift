@@ -46,7 +46,7 @@ extension Engine {
   ///
   /// Source: moby/moby `daemon/create.go`.
   public mutating func createContainer(
-    _ spec: ContainerSpec, at now: Instant, into out: inout Outbox<EngineClientNotification>
+    _ spec: ContainerSpec, isBuildStep: Bool = false, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) throws(EngineError) -> ContainerID {
     var spec = spec
     spec.host = Shared(spec.host.value.withLogDefaults(of: config.daemon))
@@ -79,8 +79,10 @@ extension Engine {
       task: spec.task.map { Shared($0) },
       image: image.id, mounts: mounts)
     container.endpoints = endpoints
+    if !isBuildStep, belongsOnRealDocker(container) { container.kind = .real }
     try registerLinks(ofContainerNamed: name, hostConfig: spec.host.value)
-    _ = disk.insertContainer(container)
+    let number = disk.insertContainer(container)
+    if isBuildStep { memory.buildSteps[number] = true }
     recordEvent(EngineEvent("create", container: container, attributes: [], at: now), into: &out)
     return id
   }

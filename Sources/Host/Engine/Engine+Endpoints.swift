@@ -232,7 +232,7 @@ extension Engine {
     disk.containers[existing: number].endpoints.append(endpoint)
     queueMachineEventIfNode(for: number) { .rewired($0, isConnected: true) }
     if !memory.running.contains(number) { return }
-    memory.running[existing: number].hasStaleFiles = true
+    memory.running[existing: number].simulated?.hasStaleFiles = true
     do { try bringUpEndpoint(at: container.endpoints.count, of: number) } catch {
       disk.containers[existing: number].endpoints.removeLast()
       throw error
@@ -276,7 +276,7 @@ extension Engine {
     if endpoint.isUp && record.hasSwarmAddresses { queueEndpointEvent(.left(container.id, record.id)) }
     leaveGatewayBridge(number)
     queueMachineEventIfNode(for: number) { .rewired($0, isConnected: false) }
-    memory.running.update(number) { $0.hasStaleFiles = true }
+    memory.running.update(number) { $0.simulated?.hasStaleFiles = true }
     if endpoint.isUp {
       recordEvent(makeNetworkEvent(action: "disconnect", network: record, container: container.id, at: now), into: &out)
     }

@@ -40,6 +40,7 @@ public struct ExecInstance: Sendable {
   let host: ContainerNumber
   /// The time at which the exec's process is scheduled to start; nil unless a start is pending.
   var beginsAt: Instant?
+  /// Nil in a real container.
   var process: SimulatedProcess?
   var earlyInput = BufferedStdin()
   var terminal = SimulatedTerminal()
@@ -126,11 +127,7 @@ extension Engine {
       memory.execs[existing: number].pid = memory.nextPID + pidOffset
       memory.execs[existing: number].startedAt = now
       do {
-        let setting = processStartOptions(for: exec, execNumber: number, at: now)
-        let launch = try resolveCommandLine(
-          exec.spec.command, in: exec.host, workingDirectory: setting.directory, at: now)
-        memory.execs[existing: number].process = SimulatedProcess(launch, setting, at: now)
-        requestExecOnRealDocker(exec.id, spec: exec.spec, for: .exec(number), in: exec.host)
+        try launchProcess(of: exec, execNumber: number, at: now)
         out.post(.execStarted(exec.id))
       } catch {
         var text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)\r\n"
@@ -146,6 +143,19 @@ extension Engine {
     if wasWaiting && !exec.spec.attachStdin { stepProcess(.exec(number), input: .endOfInput, at: now, into: &out) }
     if wasWaiting { deliverBufferedStdin(ofExec: number, at: now, into: &out) }
     rescheduleExecTimer(execNumber: number)
+  }
+
+  private mutating func launchProcess(of exec: ExecInstance, execNumber number: Int, at now: Instant)
+    throws(CommandLaunchError)
+  {
+    switch disk.containers[existing: exec.host].kind {
+    case .real: requestExecOnRealDocker(exec.id, spec: exec.spec, for: .exec(number), in: exec.host)
+    case .simulated:
+      let setting = processStartOptions(for: exec, execNumber: number, at: now)
+      let launch = try resolveCommandLine(
+        exec.spec.command, in: exec.host, workingDirectory: setting.directory, at: now)
+      memory.execs[existing: number].process = SimulatedProcess(launch, setting, at: now)
+    }
   }
 
   /// Writes bytes to an exec's stdin.

@@ -42,7 +42,7 @@ extension Engine {
 
   /// Returns whether a container's main process has finished starting and is responsive.
   func isServingRequests(_ containerNumber: ContainerNumber) -> Bool {
-    memory.running[containerNumber].map { $0.hungAt == nil && $0.process?.isServing ?? false } ?? false
+    memory.running.read(containerNumber) { $0.hungAt == nil && $0.isServing } ?? false
   }
 
   /// Calls `visit` for each task whose process exists. The readiness is nil if it is paused, hung, stopping or unhealthy.
@@ -60,7 +60,7 @@ extension Engine {
     switch disk.containers[existing: number].health?.status {
     case .starting?: return .awaitingHealth
     case .unhealthy?: return nil
-    default: return memory.running.read(number) { $0.process?.isStarting } ?? true ? .notListening : .serving
+    default: return memory.running.read(number) { $0.hasFinishedStarting } == true ? .serving : .notListening
     }
   }
 
@@ -68,7 +68,7 @@ extension Engine {
   public func forEachTaskWithProcess(_ visit: (TaskIdentity, _ isServing: Bool) -> Void) {
     for number in memory.running.keys where memory.running[existing: number].phase == .running {
       guard let task = disk.containers[existing: number].task else { continue }
-      visit(task.value, memory.running.read(number) { $0.process?.isStarting } == false)
+      visit(task.value, memory.running.read(number) { $0.hasFinishedStarting } == true)
     }
   }
 
@@ -92,7 +92,7 @@ extension Engine {
     guard isMainProcessRunning(id), let number = disk.numbers[id] else { return }
     memory.running.update(number) { run in
       if fault == .unhealthy { run.failsProbes = false }
-      if fault == .hang, let since = run.hungAt.take() { run.process?.postponeDeadlines(by: now - since) }
+      if fault == .hang, let since = run.hungAt.take() { run.simulated?.process?.postponeDeadlines(by: now - since) }
     }
     deliverQueuedNetworkEvents(of: number, at: now, into: &out)
     rescheduleContainerTimer(number)

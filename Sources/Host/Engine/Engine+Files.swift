@@ -69,7 +69,7 @@ extension Engine {
 
   /// Returns a container's file system, including its mounts.
   public mutating func files(of key: ContainerReference, at now: Instant) throws(EngineError) -> FileTree {
-    let number = try findContainerNumber(key)
+    let number = try findContainerWithSimulatedFiles(key)
     let files = checkOutFiles(of: number, at: now)
     checkInFiles(files, of: number, at: now)
     return files
@@ -79,7 +79,7 @@ extension Engine {
   public mutating func modifyContainerFiles<Result>(
     of key: ContainerReference, at now: Instant, _ body: (inout FileTree) throws(FileError) -> Result
   ) throws -> Result {
-    let number = try findContainerNumber(key)
+    let number = try findContainerWithSimulatedFiles(key)
     var files = checkOutFiles(of: number, at: now)
     defer { checkInFiles(files, of: number, at: now) }
     recordChange(of: number)
@@ -88,7 +88,7 @@ extension Engine {
 
   /// Returns the differences between a container's files and its image, sorted by path.
   public mutating func fileChanges(of key: ContainerReference, at now: Instant) throws(EngineError) -> [FileChange] {
-    let number = try findContainerNumber(key)
+    let number = try findContainerWithSimulatedFiles(key)
     let image = initialFileSystem(of: number)
     let container = disk.containers[existing: number]
     let own = writableLayerFiles(of: number).map { $0.changes(since: image, where: container.isInWritableLayer) } ?? []
@@ -96,6 +96,12 @@ extension Engine {
       (createdMountPointPaths(of: container, missingFrom: image).map { ($0, .added) }) + own.map { ($0.path, $0.kind) })
     FileTree.markParentDirectoriesChanged(in: &changes)
     return changes.map { FileChange(path: $0.key, kind: $0.value) }
+  }
+
+  private func findContainerWithSimulatedFiles(_ key: ContainerReference) throws(EngineError) -> ContainerNumber {
+    let number = try findContainerNumber(key)
+    if runsOnRealDocker(number) { throw .real("the files of container \(key.description) are on the real engine") }
+    return number
   }
 
   /// Returns the directories that the engine had to create as mount points because the image lacks them. The result is
@@ -210,7 +216,7 @@ extension Engine {
       if index < seen.count { seen[index] = source } else { seen.append(source) }
     }
     if !mounts.isEmpty { memory.seenMounts[containerNumber] = seen }
-    if nodeView == nil, memory.running[containerNumber]?.hasStaleFiles ?? true {
+    if nodeView == nil, memory.running[containerNumber]?.simulated?.hasStaleFiles ?? true {
       writeSystemFiles(of: containerNumber, into: &files, at: now)
       // Docker creates a working directory that the image lacks.
       let workingDirectory = disk.containers[existing: containerNumber].config.value.workingDirectory

@@ -42,13 +42,13 @@ extension Engine {
   mutating func addServersForWrongGuess(to containerNumber: ContainerNumber) {
     let container = disk.containers[existing: containerNumber]
     if let error = loadedReverseProxyConfig(of: containerNumber)?.error {
-      memory.running[existing: containerNumber].services = []
-      memory.running[existing: containerNumber].substitutions.startReason = error.trimmed()
+      memory.running[existing: containerNumber].simulated?.services = []
+      memory.running[existing: containerNumber].simulated?.substitutions.startReason = error.trimmed()
     } else if loadedReverseProxyConfig(of: containerNumber) != nil {
       let hasFiles = !container.mounts.isEmpty || memory.injectedFiles[containerNumber]?.isEmpty == false
       if hasFiles || !runsDefaultCommand(containerNumber) { return }
     }
-    memory.running[existing: containerNumber].services.addFallbackHTTPServers(on: [Self.anyPort])
+    memory.running[existing: containerNumber].simulated?.services.addFallbackHTTPServers(on: [Self.anyPort])
   }
 
   private func guessedOriginal(of containerNumber: ContainerNumber) -> String? {

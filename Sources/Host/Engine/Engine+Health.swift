@@ -11,6 +11,8 @@ struct HealthProbe: Sendable {
   let runsAt: Instant
   /// The time at which the probe times out: `runsAt` plus the health check's timeout.
   let timeoutAt: Instant
+  var hasBegun: Bool = false
+  /// Nil in a real container.
   var process: SimulatedProcess?
   var output: [UInt8] = []
   /// A command that this health probe tried to run but the simulator does not support; nil if there was none.
@@ -19,7 +21,7 @@ struct HealthProbe: Sendable {
   /// The maximum number of output bytes reported. Source: moby/moby `daemon/health.go` (`maxOutputLen`).
   static let outputLimit = 4_096
 
-  var nextDeadline: Instant? { process == nil ? runsAt : earliest(process?.nextDeadline, timeoutAt) }
+  var nextDeadline: Instant? { hasBegun ? earliest(process?.nextDeadline, timeoutAt) : runsAt }
 }
 
 /// Scheduling and running container health checks.
@@ -58,7 +60,7 @@ extension Engine {
     guard let probe = memory.running[existing: containerNumber].probe, let due = probe.nextDeadline, due <= now else {
       return
     }
-    if probe.process == nil { runHealthProbeCommand(in: containerNumber, probe: probe, at: now, into: &out) }
+    if !probe.hasBegun { beginHealthProbe(probe, in: containerNumber, at: now, into: &out) }
     stepProcess(.probe(containerNumber), input: .wake, at: now, into: &out)
     if let probe = memory.running[existing: containerNumber].probe, probe.timeoutAt <= now {
       let limit = probe.timeoutAt - probe.runsAt
@@ -89,6 +91,19 @@ extension Engine {
     }
   }
 
+  private mutating func beginHealthProbe(
+    _ probe: HealthProbe, in containerNumber: ContainerNumber, at now: Instant,
+    into out: inout Outbox<EngineClientNotification>
+  ) {
+    switch disk.containers[existing: containerNumber].kind {
+    case .simulated: runHealthProbeCommand(in: containerNumber, probe: probe, at: now, into: &out)
+    case .real:
+      memory.running[existing: containerNumber].probe?.hasBegun = true
+      requestExecOnRealDocker(
+        probe.execID, spec: ExecSpec(probe.command), for: .probe(containerNumber), in: containerNumber)
+    }
+  }
+
   private mutating func runHealthProbeCommand(
     in containerNumber: ContainerNumber, probe: HealthProbe, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
@@ -108,7 +123,7 @@ extension Engine {
           recordUnrunnableCommand(reason: "\(probe.command.first ?? ""): not found", of: .probe(containerNumber))
         }
       }
-      if !config.behavesAsInFormat1, !runsOnRealDocker(containerNumber) {
+      if !config.behavesAsInFormat1 {
         // A server binary used as a health check, such as `traefik healthcheck`, must report and exit rather than
         // serve.
         let verdict = Shared(SimulatedProgram(ending: .exit(isServingRequests(containerNumber) ? 0 : 1)))
@@ -122,8 +137,7 @@ extension Engine {
       // Far from the IDs of the main process's children, which the check may be looking for.
       setting.processID = 31_000
       memory.running[existing: containerNumber].probe?.process = SimulatedProcess(launch, setting, at: now)
-      requestExecOnRealDocker(
-        probe.execID, spec: ExecSpec(probe.command), for: .probe(containerNumber), in: containerNumber)
+      memory.running[existing: containerNumber].probe?.hasBegun = true
       stepProcess(.probe(containerNumber), input: .endOfInput, at: now, into: &out)
     } catch {
       let text = "OCI runtime exec failed: exec failed: unable to start container process: \(error.message)"

@@ -18,8 +18,10 @@ extension Engine {
       rescheduleContainerTimer(number)
       return
     }
-    let atPrompt = memory.running[number]?.process?.isAtPrompt ?? false
-    for effect in memory.running[existing: number].terminal.processKeyboardInput(bytes, atPrompt: atPrompt) {
+    let atPrompt = memory.running[number]?.simulated?.process?.isAtPrompt ?? false
+    for effect in memory.running[existing: number].simulated?.terminal.processKeyboardInput(bytes, atPrompt: atPrompt)
+      ?? []
+    {
       switch effect {
       case .echo(let shown): writeContainerOutput(shown, to: .output, of: number, at: now, into: &out)
       case .input(let line): stepProcess(.main(number), input: .bytes(line), at: now, into: &out)

@@ -26,7 +26,7 @@ extension Engine {
     let command = container.config.value.commandLine.drop { $0 == "/docker-entrypoint.sh" }
     guard ["nginx", "/usr/sbin/nginx"].contains(command.first), !command.contains(where: { $0.includes("daemon") }),
       command.dropFirst().allSatisfy({ !$0.hasPrefix("-") || ["-c", "-g"].contains($0) }),
-      !runsOnRealDocker(containerNumber), persona(of: containerNumber).value.isOfficialNginx,
+      persona(of: containerNumber).value.isOfficialNginx,
       parseReverseProxyConfig(of: containerNumber)?.error == nil
     else { return false }
     let files = nginxConfigFiles(of: containerNumber)

@@ -99,7 +99,7 @@ extension Engine {
   mutating func checkOutNodeFiles(of containerNumber: ContainerNumber) -> FileTree? {
     let container = disk.containers[existing: containerNumber]
     guard var view = memory.nodeViews[container.id] else { return nil }
-    if view.imageFiles == nil || memory.running[containerNumber]?.hasStaleFiles == true {
+    if view.imageFiles == nil || memory.running[containerNumber]?.simulated?.hasStaleFiles == true {
       let isOverridden = view.nodeHasModifiedFile
       writeSystemFiles(of: containerNumber, into: &view.files, at: container.created, except: isOverridden)
     }

@@ -5,7 +5,7 @@ import SimServers
 import SimSockets
 import Workloads
 
-/// Identifies a simulated process: a container's main process, an exec or a health probe.
+/// Identifies a process: a container's main process, an exec or a health probe.
 enum ContainerProcessKey: Hashable, Sendable {
   case main(ContainerNumber)
   case exec(Int)
@@ -18,7 +18,7 @@ extension Engine {
   mutating func stepProcess(
     _ owner: ContainerProcessKey, input: ProcessInput, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
-    if tryForwardToRealProcess(input, to: owner) { return }
+    if let id = memory.real.process(of: owner) { return stepRealProcess(id, input: input, at: now, into: &out) }
     var inputs = [input]
     while !inputs.isEmpty {
       var actions = Outbox<ProcessAction>()
@@ -73,7 +73,7 @@ extension Engine {
 
   private func simulatedProcess(_ owner: ContainerProcessKey) -> SimulatedProcess? {
     switch owner {
-    case .main(let number): memory.running[number]?.process
+    case .main(let number): memory.running[number]?.simulated?.process
     case .probe(let number): memory.running[number]?.probe?.process
     case .exec(let exec): memory.execs[exec]?.process
     }
@@ -91,7 +91,7 @@ extension Engine {
     var cpu = config.behavesAsInFormat1 ? nil : sharedCPU
     switch owner {
     case .main:
-      memory.running[existing: number].process?.step(
+      memory.running[existing: number].simulated?.process?.step(
         input, at: now, hostname: container.hostname, files: &files, rng: &processRNG, cpu: &cpu, into: &actions)
     case .probe:
       // A read-only check may be skipped later, so it must not draw from the shared stream.
@@ -118,7 +118,9 @@ extension Engine {
   private func containerAndUsesFilesFlag(of owner: ContainerProcessKey) -> (ContainerNumber, Bool)? {
     switch owner {
     case .main(let number):
-      guard let run = memory.running[number], case .running = run.phase, let process = run.process else { return nil }
+      guard let run = memory.running[number], case .running = run.phase, let process = run.simulated?.process else {
+        return nil
+      }
       return (number, process.usesFiles)
     case .probe(let number): return memory.running[number]?.probe?.process.map { (number, $0.usesFiles) }
     case .exec(let exec): return memory.execs[exec].flatMap { exec in exec.process.map { (exec.host, $0.usesFiles) } }
@@ -136,7 +138,7 @@ extension Engine {
 
   /// Performs an action that a simulated process requested, such as writing output or exiting. Returns any inputs that
   /// the process must receive straight away as a result.
-  mutating func performProcessAction(
+  private mutating func performProcessAction(
     _ action: ProcessAction, of owner: ContainerProcessKey, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> [ProcessInput] {
@@ -215,7 +217,7 @@ extension Engine {
     } ?? []
   }
 
-  private mutating func writeProcessOutput(
+  mutating func writeProcessOutput(
     _ bytes: [UInt8], to stream: OutputStream, of owner: ContainerProcessKey, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) {

@@ -29,11 +29,11 @@ struct RunningNetworkProgram: Sendable {
   enum LaunchKind: Sendable, Equatable {
     /// A foreground command. The process that started it waits for its output and exit code.
     case command(ContainerProcessKey, ExternalProcessID)
-    /// One of the container's simulated servers. The value is its index in `RunningContainer.services`.
+    /// One of the container's simulated servers. The value is its index in `SimulatedRun.services`.
     case server(Int)
     /// A background process that outlives the command that started it.
     case daemon
-    /// A placeholder that forwards network events to a container running on the real Docker engine.
+    /// The network events are forwarded to a container that runs on the real Docker engine.
     case real(RealProcessID)
 
     var isHealthCheck: Bool { if case .command(.probe, _) = self { true } else { false } }
@@ -96,9 +96,9 @@ extension Engine {
       serviceIndex: loadedReverseProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
   }
 
-  /// Returns the index in `RunningContainer.services` of the server that listens on a port; nil if none does.
+  /// Returns the index in `SimulatedRun.services` of the server that listens on a port; nil if none does.
   func indexOfServer(listeningOn port: ContainerPort, of containerNumber: ContainerNumber) -> Int? {
-    guard memory.running.read(containerNumber, { $0.process?.isServing }) ?? false else { return nil }
+    guard memory.running.read(containerNumber, { $0.simulated?.process?.isServing }) ?? false else { return nil }
     let services = serversAndWorkers(of: containerNumber)
     if let exact = services.firstIndex(where: { $0.port == port }) { return exact }
     guard port.transport == .tcp, let any = services.firstIndex(where: { $0.port == Self.anyPort }) else { return nil }
@@ -110,19 +110,19 @@ extension Engine {
     return isShared || listeningCommandID(onPort: port, of: containerNumber) != nil ? nil : any
   }
 
-  /// Returns the ID of the container's simulated server at `index` in `RunningContainer.services`. The server is
+  /// Returns the ID of the container's simulated server at `index` in `SimulatedRun.services`. The server is
   /// created on first use, because most containers never receive a request.
   private mutating func findOrStartServer(
     serviceIndex index: Int, of containerNumber: ContainerNumber, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) -> NetworkProgramID {
-    if let known = memory.running.read(containerNumber, { $0.servers[index] }) { return known }
+    if let known = memory.running.read(containerNumber, { $0.simulated?.servers[index] }) { return known }
     let description = serverDefinition(at: index, of: containerNumber)
     // Cache the image's files now, because the server reads them through non-mutating code.
     _ = initialFileSystem(of: containerNumber)
     let id = registerNetworkProgram(
       RunningNetworkProgram(container: containerNumber, role: .server(index), machine: SimulatedServer(description)))
-    memory.running.update(containerNumber) { $0.servers[index] = id }
+    memory.running.update(containerNumber) { $0.simulated?.servers[index] = id }
     _ = stepNetworkProgram(id, event: .started, at: now, into: &out)
     return id
   }
@@ -133,10 +133,11 @@ extension Engine {
     of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant,
     into out: inout Outbox<EngineClientNotification>
   ) {
-    guard let run = memory.running[containerNumber], !run.hasStartedWorkers, run.process?.isServing ?? false else {
+    guard let run = memory.running[containerNumber]?.simulated, !run.hasStartedWorkers, run.process?.isServing ?? false
+    else {
       return
     }
-    memory.running[existing: containerNumber].hasStartedWorkers = true
+    memory.running[existing: containerNumber].simulated?.hasStartedWorkers = true
     // A start script may have written a proxy's configuration.
     if run.process?.usesFiles == true, !run.hasStartedServices, !isReloading,
       persona(of: containerNumber).value.proxyKind != nil
@@ -152,8 +153,8 @@ extension Engine {
   mutating func deliverQueuedNetworkEvents(
     of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
-    guard let held = memory.running[containerNumber]?.heldEvents, !held.isEmpty else { return }
-    memory.running[existing: containerNumber].heldEvents = []
+    guard let held = memory.running[containerNumber]?.simulated?.heldEvents, !held.isEmpty else { return }
+    memory.running[existing: containerNumber].simulated?.heldEvents = []
     for (program, event) in held { handleNetworkEvent(event, for: program, at: now, into: &out) }
   }
 
@@ -270,7 +271,7 @@ extension Engine {
     }
     if isProgramPausedOrHung(program) {
       // Queue events for a frozen process, as the kernel's socket buffers would.
-      memory.running.update(program.container) { $0.heldEvents.append((id, event)) }
+      memory.running.update(program.container) { $0.simulated?.heldEvents.append((id, event)) }
       return []
     }
     // Move the program out of the table so that it is mutated in place while it reads the engine's state.

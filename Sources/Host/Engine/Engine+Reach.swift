@@ -49,7 +49,7 @@ extension Engine {
     for number in memory.running.keys {
       ports += disk.containers[existing: number].boundPorts
       guard disk.containers[existing: number].host.value.effectiveNetworkMode == "host",
-        memory.running[existing: number].process != nil
+        memory.running[existing: number].simulated?.process != nil
       else { continue }
       ports += listeningPorts(of: number).map { port in
         BoundHostPort(port, address: .any, hostPort: port.number)
@@ -97,7 +97,7 @@ extension Engine {
     let container = disk.containers[existing: number]
     let isWritten =
       memory.nodeViews[id]?.nodeHasModifiedFile(at: "/etc/hosts")
-      ?? (container.files != nil && memory.running[number]?.hasStaleFiles == false)
+      ?? (container.files != nil && memory.running[number]?.simulated?.hasStaleFiles == false)
     let text = isWritten ? readFile(at: "/etc/hosts", in: number).map { String(decoding: $0, as: UTF8.self) } : nil
     return Self.address(of: name, inHostsFile: text ?? generateHostsFile(of: container))
   }

@@ -13,22 +13,29 @@ extension Engine {
     _ = try resolveUser("", of: containerNumber, at: now)
     try checkDevicesExist(of: containerNumber)
     let container = disk.containers[existing: containerNumber]
-    if runsOnRealDocker(containerNumber) {
-      try container.host.value.checkSysctlsAreNamespaced()
-    } else {
-      try container.checkNameServers()
-      try container.host.value.checkLogDriverStarts(for: container.config.value)
-      try container.checkKernelSettings()
+    try container.checkNameServers()
+    try container.host.value.checkLogDriverStarts(for: container.config.value)
+    try container.checkKernelSettings()
+    try checkSharedNamespacesExist(for: container)
+    for mount in container.mounts
+    where !mount.details.subpath.isEmpty && !sourceFilesIgnoringSubpath(of: mount).exists(mount.normalizedSubpath) {
+      throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.normalizedSubpath)
     }
+  }
+
+  /// Makes those of the checks that concern the node. The real engine makes the others.
+  func checkSettings(ofRealContainer containerNumber: ContainerNumber) throws(EngineError) {
+    let container = disk.containers[existing: containerNumber]
+    try checkDevicesExist(of: containerNumber)
+    try container.host.value.checkSysctlsAreNamespaced()
+    try checkSharedNamespacesExist(for: container)
+  }
+
+  private func checkSharedNamespacesExist(for container: Container) throws(EngineError) {
     for (namespace, mode) in [("IPC", container.host.value.ipcMode), ("PID", container.host.value.pidMode)] {
       if let other = containerNamedInNamespaceMode(mode), !other.state.isRunning {
         throw .sharesWithStopped(namespace: namespace, other.id)
       }
-    }
-    if runsOnRealDocker(containerNumber) { return }  // The real engine has the files of its volumes.
-    for mount in container.mounts
-    where !mount.details.subpath.isEmpty && !sourceFilesIgnoringSubpath(of: mount).exists(mount.normalizedSubpath) {
-      throw .noSuchSubpath((disk.volumes[mount.source]?.mountpoint ?? "") + mount.normalizedSubpath)
     }
   }
 
@@ -74,7 +81,7 @@ extension Engine {
     let container = disk.containers[existing: containerNumber]
     let text = requestedUser.isEmpty ? container.config.value.user : requestedUser
     let groups = container.host.value.groupAdd ?? []
-    if text.isEmpty && groups.isEmpty || runsOnRealDocker(containerNumber) { return UserIdentity() }
+    if text.isEmpty && groups.isEmpty || container.isReal { return UserIdentity() }
     let files = checkOutFiles(of: containerNumber, at: now)
     checkInFiles(files, of: containerNumber, at: now)
     do {
@@ -111,7 +118,6 @@ extension Engine {
     isMainProcess isMain: Bool = false,
     at now: Instant
   ) throws(CommandLaunchError) -> ResolvedCommand {
-    if runsOnRealDocker(containerNumber) { return Engine.standIn }
     let own = disk.containers[existing: containerNumber].config.value.workingDirectory
     // The container's own working directory is created automatically.
     if !isMain, !["", "/", own].contains(directory) {

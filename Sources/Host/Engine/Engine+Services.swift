@@ -21,20 +21,22 @@ extension Engine {
 
   /// Returns the simulated servers, such as an HTTP server, that a container runs while its main process is up.
   func serversAndWorkers(of containerNumber: ContainerNumber) -> [ContainerServiceDefinition] {
-    memory.running.read(containerNumber) { $0.services } ?? []
+    memory.running.read(containerNumber) { $0.simulated?.services } ?? []
   }
 
   /// Determines and records which simulated servers a container runs. Called when the container's main process starts
   /// or reloads.
   mutating func determineServersToRun(of containerNumber: ContainerNumber, isReloading: Bool = false, at now: Instant) {
     let persona = persona(of: containerNumber).value
-    let isSubstituted = memory.running[existing: containerNumber].substitutions.startReason != nil
+    let isSubstituted = memory.running[existing: containerNumber].simulated?.substitutions.startReason != nil
     let usesGenericServer = persona.usesGenericServer || (persona.services.isEmpty && isSubstituted)
     if persona.services.isEmpty, !usesGenericServer { return }
     defer { if persona.guessedOriginal != nil { addServersForWrongGuess(to: containerNumber) } }
     if let config = parseReverseProxyConfig(of: containerNumber) {
-      return memory.running[existing: containerNumber].services = persona.reverseProxyServices(
+      let services = persona.reverseProxyServices(
         for: adaptedToCapturedSwarm(config, in: containerNumber), isFromConfigReload: isReloading)
+      memory.running[existing: containerNumber].simulated?.services = services
+      return
     }
     let container = disk.containers[existing: containerNumber]
     if container.config.value.commandLine.contains(where: { $0.hasSuffix(".conf") }) {
@@ -46,7 +48,10 @@ extension Engine {
     // An experiment's stand-ins follow the description of the application instead.
     if usesGenericServer, standInBehavior(of: containerNumber) == nil {
       if let own = servicesOfOwnProgram(in: containerNumber, persona: persona) {
-        if !own.mayOpenOtherPorts { return memory.running[existing: containerNumber].services = own.services }
+        if !own.mayOpenOtherPorts {
+          memory.running[existing: containerNumber].simulated?.services = own.services
+          return
+        }
         ownServices = own.services
       }
       let page = servicesOfFirstPage(in: containerNumber, persona: persona)
@@ -66,7 +71,7 @@ extension Engine {
       }
     }
     services.removeAll { service in ownServices.contains { $0.port == service.port } }
-    memory.running[existing: containerNumber].services = ownServices + services
+    memory.running[existing: containerNumber].simulated?.services = ownServices + services
   }
 
   /// Parses a container's reverse proxy configuration. Returns nil if it is not a proxy or is an unmodified nginx.
@@ -112,14 +117,14 @@ extension Engine {
   mutating func reloadReverseProxy(
     of containerNumber: ContainerNumber, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
-    guard memory.running.contains(containerNumber), persona(of: containerNumber).value.proxyKind != nil,
+    guard memory.running[containerNumber]?.simulated != nil, persona(of: containerNumber).value.proxyKind != nil,
       parseReverseProxyConfig(of: containerNumber)?.error == nil
     else { return }
     recordChange(of: containerNumber)
     endNetworkPrograms { if case .server = $0.role { $0.container == containerNumber } else { false } }
     memory.running.update(containerNumber) {
-      $0.servers = [:]
-      $0.hasStartedWorkers = false
+      $0.simulated?.servers = [:]
+      $0.simulated?.hasStartedWorkers = false
     }
     determineServersToRun(of: containerNumber, isReloading: true, at: now)
     startBackgroundWorkers(of: containerNumber, isReloading: true, at: now, into: &out)
@@ -136,8 +141,8 @@ extension Engine {
     let keepsAnyPort = standInBehavior(of: containerNumber) != nil
     let before = serversAndWorkers(of: containerNumber).map(\.port)
     memory.running.update(containerNumber) { run in
-      if !keepsAnyPort { run.services.removeAll { $0.port == Self.anyPort } }
-      run.services.addFallbackHTTPServers(on: ports.map { ContainerPort($0.target, $0.transport) })
+      if !keepsAnyPort { run.simulated?.services.removeAll { $0.port == Self.anyPort } }
+      run.simulated?.services.addFallbackHTTPServers(on: ports.map { ContainerPort($0.target, $0.transport) })
     }
     let after = serversAndWorkers(of: containerNumber).map(\.port)
     if after != before { publishChange(of: containerNumber) }
@@ -162,7 +167,7 @@ extension Engine {
 
   /// Returns the sorted ports on which a container's programs listen.
   func listeningPorts(of containerNumber: ContainerNumber) -> [ContainerPort] {
-    let isServing = memory.running[containerNumber]?.process?.isServing ?? false
+    let isServing = memory.running[containerNumber]?.simulated?.process?.isServing ?? false
     let own = isServing ? serversAndWorkers(of: containerNumber).compactMap(\.port).filter { $0 != Self.anyPort } : []
     let others = memory.programs.compactMap { _, program in
       program.container == containerNumber

@@ -33,7 +33,7 @@ extension Engine {
       let name = container.task?.value.serviceName ?? container.name
       guard container.state.isRunning, !seen.contains(name) else { continue }
       seen[name] = true
-      var texts = memory.running[number]?.substitutions.gaps ?? []
+      var texts = memory.running[number]?.simulated?.substitutions.gaps ?? []
       if !isNodeContainer(number) {
         all += unsimulatedServerFeatures(of: number, named: name)
         texts += container.settingGaps + legacyClientGaps(of: container) + imageGaps(of: number)
@@ -105,7 +105,7 @@ extension Engine {
     }
     let context = programEnvironment(of: containerNumber)
     return services.indices.flatMap { index in
-      let running = memory.running[containerNumber]?.servers[index].flatMap {
+      let running = memory.running[containerNumber]?.simulated?.servers[index].flatMap {
         memory.programs[$0]?.machine as? SimulatedServer
       }
       let server = running ?? SimulatedServer(serverDefinition(at: index, of: containerNumber))

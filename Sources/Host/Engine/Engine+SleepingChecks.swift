@@ -34,7 +34,7 @@ extension Engine {
       var unused = Outbox<EngineClientNotification>()
       if memory.running[existing: number].nextProbe != nil {
         createHealthProbe(for: number, at: instant, into: &unused)
-      } else if let recorded = memory.running[existing: number].recordedCheck {
+      } else if let recorded = memory.running[existing: number].simulated?.recordedCheck {
         for (program, event) in recorded.serverEvents { replayServerEvent(event, for: program, at: instant) }
         finishHealthProbe(of: number, exitCode: 0, output: recorded.output ?? "", at: instant, into: &unused)
       }
@@ -66,7 +66,7 @@ extension Engine {
 
   private func canHealthCheckSleep(in containerNumber: ContainerNumber) -> Bool {
     guard config.skipsDecidedWork, memory.eventFollowers == 0,
-      memory.running[existing: containerNumber].recordedCheck?.output != nil
+      memory.running[existing: containerNumber].simulated?.recordedCheck?.output != nil
     else { return false }
     return memory.watches[containerNumber].map { $0.logs + $0.outputs == 0 } ?? true
   }
@@ -77,7 +77,7 @@ extension Engine {
   mutating func beginRecordingHealthCheck(_ command: [String], of containerNumber: ContainerNumber, at now: Instant) {
     guard isReadOnlyHealthCheck(command, of: containerNumber) else { return }
     memory.latestReadOnlyCheck = (containerNumber, now)
-    memory.running[existing: containerNumber].recordedCheck = RecordedHealthCheck()
+    memory.running[existing: containerNumber].simulated?.recordedCheck = RecordedHealthCheck()
   }
 
   /// Records an event that a server gets from the health check that is running.
@@ -86,7 +86,7 @@ extension Engine {
   ) {
     guard let (checked, instant) = memory.latestReadOnlyCheck, instant == now, event != .started else { return }
     if checked == containerNumber {
-      memory.running.update(checked) { $0.recordedCheck?.serverEvents.append((program, event)) }
+      memory.running.update(checked) { $0.simulated?.recordedCheck?.serverEvents.append((program, event)) }
     } else {
       // The check has reached a container that shares its network namespace.
       discardRecordedHealthCheck(of: checked)
@@ -101,15 +101,15 @@ extension Engine {
     // output contains the current year has probably printed a date, such as a `Date` header, which would change.
     let year = VirtualTimeEpoch.fixed.date(at: now).calendar.year
     if hasPassed, runsReadOnlyHealthCheck(at: now), !output.includes(String(year)) {
-      memory.running[existing: containerNumber].recordedCheck?.output = output
+      memory.running[existing: containerNumber].simulated?.recordedCheck?.output = output
     } else {
-      memory.running[existing: containerNumber].recordedCheck = nil
+      memory.running[existing: containerNumber].simulated?.recordedCheck = nil
     }
   }
 
   /// Makes a container's health check run again. Its skipped runs must have been replayed.
   mutating func discardRecordedHealthCheck(of containerNumber: ContainerNumber) {
-    memory.running.update(containerNumber) { $0.recordedCheck = nil }
+    memory.running.update(containerNumber) { $0.simulated?.recordedCheck = nil }
     rescheduleHealthCheck(of: containerNumber)
   }
 

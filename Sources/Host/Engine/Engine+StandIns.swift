@@ -6,8 +6,8 @@ import Workloads
 /// Applies each swarm service's `StandInBehavior` to its containers. In an experiment, that behaviour sets which other
 /// services a container depends on and how long it takes to start.
 extension Engine {
-  /// The key in `RunningContainer.servers` of the server that answers dependent services on
-  /// `StandInBehavior.dependencyPort`. That server is not in `RunningContainer.services`, so its port is never listed.
+  /// The key in `SimulatedRun.servers` of the server that answers dependent services on
+  /// `StandInBehavior.dependencyPort`. That server is not in `SimulatedRun.services`, so its port is never listed.
   static let dependencyServerIndex = -1
 
   /// Returns the simulated behaviour that an experiment defined for the container's swarm service. Returns nil if there
@@ -38,7 +38,7 @@ extension Engine {
   /// A hung or paused container also accepts connections, as a real kernel would, but never answers.
   func acceptsStandInConnections(_ containerNumber: ContainerNumber) -> Bool {
     let isUp = memory.running.read(containerNumber) {
-      $0.phase == .running && !$0.isStopRequested && $0.process?.isStarting == false
+      $0.phase == .running && !$0.isStopRequested && $0.hasFinishedStarting
     }
     let health = disk.containers[existing: containerNumber].health?.status
     return isUp == true && health != .starting && health != .unhealthy

@@ -64,18 +64,15 @@ extension Engine {
     do { try joinNetworks(of: containerNumber, at: now, into: &out) } catch {
       throw recordStartFailure(of: containerNumber, error: .networking(error), exitCode: 128, at: now, into: &out)
     }
-    var launch = Engine.standIn
-    var substitutionReason: String?
+    let simulated: SimulatedRun?
     do throws(EngineError) {
       try checkLinkedContainersAreReachable(of: containerNumber)
       try mountVolumes(of: containerNumber)
-      if !runsOnRealDocker(containerNumber) { createMissingBindSources(of: containerNumber, at: now) }
-      try checkRuntimeSettings(of: containerNumber, at: now)
-      if !runsOnRealDocker(containerNumber) {
-        try checkMountPoints(of: containerNumber)
-        let resolved = try resolveCommandOrFallbackServer(of: containerNumber, at: now)
-        launch = replacingDockerdIfUnprivileged(resolved.launch, in: containerNumber)
-        substitutionReason = resolved.substitutionReason
+      switch disk.containers[existing: containerNumber].kind {
+      case .simulated: simulated = try prepareSimulatedRun(of: containerNumber, at: now)
+      case .real:
+        try checkSettings(ofRealContainer: containerNumber)
+        simulated = nil
       }
     } catch {
       leaveNetworks(of: containerNumber, at: now, into: &out)
@@ -87,10 +84,21 @@ extension Engine {
     let ready =
       needs == nil
       ? now + randomDelay(config.costs.start) + startDelayFromBlockedGossip(of: containerNumber) : .distantFuture
-    memory.running[containerNumber] = RunningContainer(startingUntil: ready, launch: launch)
-    memory.running[existing: containerNumber].substitutions.startReason = substitutionReason
+    memory.running[containerNumber] = RunningContainer(startingUntil: ready, simulated: simulated)
     if needs == nil, runsOnRealDocker(containerNumber) { requestStartOnRealDocker(of: containerNumber) }
     rescheduleContainerTimer(containerNumber)
+  }
+
+  private mutating func prepareSimulatedRun(of containerNumber: ContainerNumber, at now: Instant) throws(EngineError)
+    -> SimulatedRun
+  {
+    createMissingBindSources(of: containerNumber, at: now)
+    try checkRuntimeSettings(of: containerNumber, at: now)
+    try checkMountPoints(of: containerNumber)
+    let resolved = try resolveCommandOrFallbackServer(of: containerNumber, at: now)
+    var run = SimulatedRun(launch: replacingDockerdIfUnprivileged(resolved.launch, in: containerNumber))
+    run.substitutions.startReason = resolved.substitutionReason
+    return run
   }
 
   /// Returns how much longer a container takes to start while gossip is blocked. Only the first container on an overlay
@@ -149,10 +157,8 @@ extension Engine {
   ) {
     memory.nextPID += 37
     let pid = memory.sparePID.take() ?? memory.nextPID + pidOffset
-    applyStartChecks(to: containerNumber, at: now)
+    let process = runsOnRealDocker(containerNumber) ? nil : makeSimulatedMainProcess(of: containerNumber, at: now)
     let container = disk.containers[existing: containerNumber]
-    let setting = processStartOptions(
-      for: container, containerNumber: containerNumber, tty: container.config.value.tty, at: now)
     disk.containers.update(containerNumber) { container in
       container.state.status = .running
       container.state.pid = pid
@@ -167,9 +173,9 @@ extension Engine {
     }
     memory.running.update(containerNumber) { run in
       run.phase = .running
-      run.process = SimulatedProcess(run.launch, setting, at: now)
+      run.simulated?.process = process
     }
-    if !runsOnRealDocker(containerNumber) { determineServersToRun(of: containerNumber, at: now) }
+    if !container.isReal { determineServersToRun(of: containerNumber, at: now) }
     scheduleHealthProbe(for: containerNumber, after: now)
     recordEvent(EngineEvent("start", container: container, attributes: [], at: now), into: &out)
     out.post(.started(container.id))
@@ -189,6 +195,16 @@ extension Engine {
     deliverBufferedStdin(to: containerNumber, at: now, into: &out)
     for signal in pendingSignals { deliverSignal(signal, to: containerNumber, at: now, into: &out) }
     rescheduleContainerTimer(containerNumber)
+  }
+
+  private mutating func makeSimulatedMainProcess(of containerNumber: ContainerNumber, at now: Instant)
+    -> SimulatedProcess?
+  {
+    applyStartChecks(to: containerNumber, at: now)
+    let container = disk.containers[existing: containerNumber]
+    let setting = processStartOptions(
+      for: container, containerNumber: containerNumber, tty: container.config.value.tty, at: now)
+    return memory.running.read(containerNumber) { $0.simulated?.launch }.map { SimulatedProcess($0, setting, at: now) }
   }
 
   /// Performs whatever is due for a container: a restart, start, exit, kill or process wake-up.

@@ -13,7 +13,7 @@ extension Engine {
       return failAtStart(containerNumber, message: message, exitCode: 1)
     }
     if config.library.value.enforcesStartChecks, startsNginxAsDaemon(containerNumber) {
-      memory.running[existing: containerNumber].launch = .program(
+      memory.running[existing: containerNumber].simulated?.launch = .program(
         Shared(SimulatedProgram(ending: .exit(0), onStop: .none)))
       return
     }
@@ -37,7 +37,7 @@ extension Engine {
       if isEnforced, let marker = checker.newDataMarker { initializeDataFolder(of: containerNumber, marker, at: now) }
     } catch {
       if isEnforced { return failAtStart(containerNumber, message: error.message, exitCode: 1) }
-      memory.running[existing: containerNumber].substitutions.notes.append(
+      memory.running[existing: containerNumber].simulated?.substitutions.notes.append(
         "it runs here, but its real image would exit with these settings: \(error.summary)")
     }
   }
@@ -93,6 +93,6 @@ extension Engine {
 
   private mutating func failAtStart(_ containerNumber: ContainerNumber, message: String, exitCode: Int32) {
     let program = SimulatedProgram(prologue: [.writeError(message)], ending: .exit(exitCode), onStop: .none)
-    memory.running[existing: containerNumber].launch = .program(Shared(program))
+    memory.running[existing: containerNumber].simulated?.launch = .program(Shared(program))
   }
 }

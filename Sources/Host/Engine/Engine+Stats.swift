@@ -93,10 +93,10 @@ extension Engine {
     stats.cpuNanoseconds = 27_000_000 + seconds * (60_000 + weight % 400_000)
     stats.processes = max(1, (try? processes(of: key).count) ?? 1)
     // A sleeping shell takes a third of a megabyte, a server a few.
-    let isServer = memory.running[number]?.process?.isServing ?? false
+    let isServer = memory.running[number]?.isServing ?? false
     let base = isServer ? 3_000_000 + weight % 9_000_000 : 340_000
     // Memory held by shell processes is counted in whole mebibytes.
-    let held = UInt64(memory.running[number]?.process?.lastMeasuredMemory ?? 0) & ~0xF_FFFF
+    let held = UInt64(memory.running[number]?.simulated?.process?.lastMeasuredMemory ?? 0) & ~0xF_FFFF
     stats.memory = min(limit, base + held + seconds % 60 * 4_096)
     stats.memoryPeak = min(limit, base + 4_800_000)
     for index in container.endpoints.indices where container.endpoints[index].address != nil {

@@ -112,7 +112,7 @@ extension Engine {
     queueMachineEventIfNode(for: containerNumber) { .resumed($0) }
     disk.containers[existing: containerNumber].state.status = .running
     memory.running.update(containerNumber) { run in
-      if let pausedAt = run.pausedAt { run.process?.postponeDeadlines(by: now - pausedAt) }
+      if let pausedAt = run.pausedAt { run.simulated?.process?.postponeDeadlines(by: now - pausedAt) }
       run.pausedAt = nil
     }
     scheduleHealthProbe(for: containerNumber, after: now)
@@ -188,7 +188,7 @@ extension Engine {
       if memory.running[existing: containerNumber].pausedAt != nil { unfreezeProcesses(of: containerNumber, at: now) }
       if signal.number == 1 { queueMachineEventIfNode(for: containerNumber) { .reload($0) } }
       if signal.number == 1 || signal.number == 12 { reloadReverseProxy(of: containerNumber, at: now, into: &out) }
-      for server in memory.running[existing: containerNumber].servers.values {
+      for server in memory.running[existing: containerNumber].simulated?.servers.values ?? [] {
         _ = stepNetworkProgram(server, event: .signal(Int(signal.number)), at: now, into: &out)
       }
       stepProcess(.main(containerNumber), input: .signal(signal), at: now, into: &out)

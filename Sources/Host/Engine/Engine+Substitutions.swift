@@ -67,7 +67,7 @@ extension Engine {
   ) -> [ProcessInput] {
     let note = "its start script goes on without `\(name)`, which the lab cannot run"
     memory.running.update(containerNumber) { run in
-      if !run.substitutions.notes.contains(note) { run.substitutions.notes.append(note) }
+      if run.simulated?.substitutions.notes.contains(note) == false { run.simulated?.substitutions.notes.append(note) }
     }
     var text = Persona.skippedStepMessage(tool: name) + "\n"
     var files = checkOutFiles(of: containerNumber, at: now)
@@ -85,8 +85,10 @@ extension Engine {
     switch owner {
     case .main(let number) where excusesMissingFeatures(number):
       memory.running.update(number) { run in
-        if run.substitutions.firstMissingFeature == nil { run.substitutions.firstMissingFeature = reason }
-        run.substitutions.failedCommandCount += 1
+        if run.simulated?.substitutions.firstMissingFeature == nil {
+          run.simulated?.substitutions.firstMissingFeature = reason
+        }
+        run.simulated?.substitutions.failedCommandCount += 1
       }
     case .probe(let number): memory.running.update(number) { $0.probe?.missingFeature = reason }
     case .main, .exec: break
@@ -98,8 +100,8 @@ extension Engine {
   mutating func recordMissingFeature(inErrorOutput bytes: [UInt8], of containerNumber: ContainerNumber) {
     guard excusesMissingFeatures(containerNumber) else { return }
     memory.running.update(containerNumber) { run in
-      guard run.substitutions.firstMissingFeature == nil else { return }
-      run.substitutions.firstMissingFeature = MissingFeatureDetector.firstMissingFeatureLine(
+      guard run.simulated?.substitutions.firstMissingFeature == nil else { return }
+      run.simulated?.substitutions.firstMissingFeature = MissingFeatureDetector.firstMissingFeatureLine(
         in: bytes, includingMissingFiles: true)
     }
   }
@@ -119,7 +121,7 @@ extension Engine {
       replaceMainProcessWithServer(of: containerNumber, reason: gap, at: now)
       return true
     }
-    let missing = memory.running[existing: containerNumber].substitutions.firstMissingFeature
+    let missing = memory.running[existing: containerNumber].simulated?.substitutions.firstMissingFeature
     guard
       let reason = missing ?? placeholderScriptMessage(for: commandLine, in: containerNumber)
         ?? Self.launchFailureReason(forExitCode: code) ?? capturedRunningReason(of: containerNumber)
@@ -133,11 +135,14 @@ extension Engine {
   /// command.
   mutating func replaceStuckMainProcessWithServer(of containerNumber: ContainerNumber, at now: Instant) {
     let count = memory.running.read(containerNumber) {
-      max($0.substitutions.failedCommandCount, $0.substitutions.startScript.loopConditionCount)
+      max(
+        $0.simulated?.substitutions.failedCommandCount ?? 0,
+        $0.simulated?.substitutions.startScript.loopConditionCount ?? 0)
     }
     guard count ?? 0 >= Self.failedCommandLimit, canReplaceMainProcessWithServer(of: containerNumber),
       standInBehavior(of: containerNumber) != nil || listeningPorts(of: containerNumber).isEmpty,
-      let run = memory.running[containerNumber], run.process?.isServing == false, run.process?.isStarting == false,
+      let run = memory.running[containerNumber]?.simulated, run.process?.isServing == false,
+      run.process?.isStarting == false,
       let reason = run.substitutions.firstMissingFeature ?? run.substitutions.startScript.reasonToIgnoreFailure
     else { return }
     replaceMainProcessWithServer(of: containerNumber, reason: reason, at: now)
@@ -153,7 +158,7 @@ extension Engine {
     guard let run = memory.running[containerNumber],
       standInBehavior(of: containerNumber) != nil || isMeantToKeepRunning(containerNumber)
     else { return false }
-    return run.phase == .running && !run.isStopRequested && run.substitutions.startReason == nil
+    return run.phase == .running && !run.isStopRequested && run.simulated?.substitutions.startReason == nil
   }
 
   private mutating func replaceMainProcessWithServer(
@@ -164,11 +169,11 @@ extension Engine {
     let options = processStartOptions(for: container, containerNumber: containerNumber, tty: false, at: now)
     let server = fallbackServerCommand(for: containerNumber)
     memory.running.update(containerNumber) { run in
-      run.process = SimulatedProcess(server, options, at: now)
-      run.substitutions.startReason = reason
+      run.simulated?.process = SimulatedProcess(server, options, at: now)
+      run.simulated?.substitutions.startReason = reason
     }
-    if !memory.running[existing: containerNumber].hasStartedServices {
-      memory.running[existing: containerNumber].hasStartedWorkers = false
+    if memory.running[existing: containerNumber].simulated?.hasStartedServices == false {
+      memory.running[existing: containerNumber].simulated?.hasStartedWorkers = false
       determineServersToRun(of: containerNumber, at: now)
     }
     rescheduleContainerTimer(containerNumber)
@@ -192,8 +197,8 @@ extension Engine {
   )
     -> Int32?
   {
-    let hasTimedOut = code == -1 && probe.process != nil
-    if hasTimedOut { return nil }
+    let hasTimedOut = code == -1 && probe.hasBegun
+    if hasTimedOut || runsOnRealDocker(containerNumber) { return nil }
     var reason = code == 0 ? nil : gapThatFailedHealthCheck(probe, of: containerNumber)
     if standInBehavior(of: containerNumber) != nil {
       reason = probe.missingFeature ?? placeholderScriptMessage(for: probe.command, in: containerNumber) ?? reason
@@ -207,15 +212,15 @@ extension Engine {
         }
       }
     } else if code == 0, let gap = probe.gaps.first {
-      memory.running[existing: containerNumber].substitutions.healthCheckReason = gap
+      memory.running[existing: containerNumber].simulated?.substitutions.healthCheckReason = gap
     }
     if reason == nil, code != 0 { reason = guessThatFailedHealthCheck(probe, of: containerNumber, exitCode: code) }
     guard let reason else { return nil }
-    memory.running[existing: containerNumber].substitutions.healthCheckReason =
+    memory.running[existing: containerNumber].simulated?.substitutions.healthCheckReason =
       capturedHealthCheckReason(for: probe.command) ?? reason
     if standInBehavior(of: containerNumber) == nil { return seemsHealthy(containerNumber) ? 0 : 1 }
     let run = memory.running[existing: containerNumber]
-    return run.hungAt == nil && run.process?.isStarting == false ? 0 : 1
+    return run.hungAt == nil && run.hasFinishedStarting ? 0 : 1
   }
 
   // MARK: Reasons

@@ -16,7 +16,7 @@ extension Engine {
       // The write fails, and the file is skipped, if the container has put a directory at this path.
       try? files.write(path, contents: Array(text.utf8), mode: 0o644, at: now)
     }
-    memory.running.update(containerNumber) { $0.hasStaleFiles = false }
+    memory.running.update(containerNumber) { $0.simulated?.hasStaleFiles = false }
   }
 
   /// Returns the contents of a container's `/etc/hosts`. Source: measured, a real 28.5.2 engine.

@@ -69,8 +69,9 @@ extension Engine {
 
   /// Returns the gap for which a service's start script may have ended; nil if its exit counts.
   func gapThatEndedStartScript(of containerNumber: ContainerNumber, exitCode: Int32) -> String? {
-    let gaps = memory.running[existing: containerNumber].substitutions.startScript
-    guard gaps.first != nil, isMeantToKeepRunning(containerNumber) else { return nil }
+    guard let gaps = memory.running[existing: containerNumber].simulated?.substitutions.startScript, gaps.first != nil,
+      isMeantToKeepRunning(containerNumber)
+    else { return nil }
     let container = disk.containers[existing: containerNumber]
     // A script that ends in `exit 1` fails with or without its skipped steps, unless one of them chose its path.
     let script = container.config.value.commandLine.last ?? ""
@@ -100,7 +101,12 @@ extension Engine {
 
   mutating func updateScriptGaps(of owner: ContainerProcessKey, _ change: (inout ScriptGaps) -> Void) {
     switch owner {
-    case .main(let number): memory.running.update(number) { change(&$0.substitutions.startScript) }
+    case .main(let number):
+      memory.running.update(number) {
+        if var gaps = $0.simulated?.substitutions.startScript {
+          change(&gaps); $0.simulated?.substitutions.startScript = gaps
+        }
+      }
     case .probe(let number):
       memory.running.update(number) { run in
         guard var gaps = run.probe?.gaps else { return }
@@ -116,7 +122,7 @@ extension Engine {
     if probe.gaps.hasRunAbsentCommand || probe.process == nil { return nil }
     // Unless a check examines a gap's result, that gap cannot be what makes it fail.
     if let examined = probe.gaps.examined { return examined }
-    if memory.running[existing: containerNumber].substitutions.startReason != nil,
+    if memory.running[existing: containerNumber].simulated?.substitutions.startReason != nil,
       standInBehavior(of: containerNumber) == nil
     {
       return "it checks a program for which a stand-in serves"
@@ -136,7 +142,9 @@ extension Engine {
   /// Returns the verdict of a health check that the lab cannot run: the container is not hung, and any server that its
   /// command names has started.
   func seemsHealthy(_ containerNumber: ContainerNumber) -> Bool {
-    guard let run = memory.running[containerNumber], run.hungAt == nil, let process = run.process else { return false }
+    guard let run = memory.running[containerNumber], run.hungAt == nil, let process = run.simulated?.process else {
+      return false
+    }
     if process.isServing || process.isStarting { return process.isServing }
     let commandLine = disk.containers[existing: containerNumber].config.value.commandLine
     let words = commandLine.flatMap { $0.split { $0.isWhitespace || $0 == ";" } }.map(String.init)
@@ -146,6 +154,7 @@ extension Engine {
 
   /// Returns whether the model of a server runs in a container. The real server has processes and files of its own.
   func runsModelledServer(_ containerNumber: ContainerNumber) -> Bool {
-    memory.running[containerNumber]?.process?.isServing == true && !serversAndWorkers(of: containerNumber).isEmpty
+    memory.running[containerNumber]?.simulated?.process?.isServing == true
+      && !serversAndWorkers(of: containerNumber).isEmpty
   }
 }

@@ -79,6 +79,7 @@ public struct Engine: Sendable {
       addPredefinedNetworks()
       addPreinstalledImages()
     }
+    restoreKindsOfContainers()
   }
 
   /// Handles all deadlines up to `now`, in chronological order.

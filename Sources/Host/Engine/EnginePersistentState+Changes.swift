@@ -137,16 +137,19 @@ extension Container {
   }
 
   /// Encodes or decodes the container's file tree, if it has one. If the earlier version `old` also had a tree, only
-  /// the differences are stored. Otherwise the whole tree is stored.
+  /// the differences are stored. Otherwise the whole tree is stored. An engine that gets the disk restores the kind.
   private mutating func archiveFiles(_ a: inout Archive, since old: Container) {
     var hasOwn = files != nil
     var continues = old.files != nil
     a.field(&hasOwn)
     a.field(&continues)
-    guard hasOwn else { return files = nil }
+    guard hasOwn else {
+      if a.isReading { kind = .simulated(files: []) }
+      return
+    }
     var tree = files ?? FileTree()
     if continues { tree.encodeOrDecodeChanges(&a, since: old.files ?? FileTree()) } else { tree.archive(&a) }
-    if a.isReading { files = tree }
+    if a.isReading { kind = .simulated(files: [tree]) }
   }
 }
 

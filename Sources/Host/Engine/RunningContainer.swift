@@ -1,5 +1,4 @@
 import SimBase
-import SimSockets
 import Workloads
 
 /// The in-memory state of a container that is starting, running or exiting. It is lost if the engine crashes.
@@ -15,9 +14,8 @@ struct RunningContainer: Sendable {
   }
 
   var phase: Phase
-  /// The program that the main process will run.
-  var launch: ResolvedCommand
-  var process: SimulatedProcess?
+  /// Nil for a real container, whose processes are in the engine's `RealDockerProcessTable`.
+  var simulated: SimulatedRun?
   /// Signals received while the container was starting.
   var pendingSignals: [Signal] = []
   /// The error message with which the pending start will fail.
@@ -35,24 +33,10 @@ struct RunningContainer: Sendable {
   var pausedAt: Instant?
   var hungAt: Instant?
   var failsProbes: Bool = false
-  var terminal = SimulatedTerminal()
-  /// Whether the generated files in `/etc` are out of date because the container's networks changed.
-  var hasStaleFiles = true
   /// When the process ended.
   var endedAt: Instant?
   var probe: HealthProbe?
   var nextProbe: Instant?
-  /// The last run of a read-only health check, unless it has failed or the container has changed since it began.
-  var recordedCheck: RecordedHealthCheck?
-  /// The servers that the container provides while its main process is up.
-  var services: [ContainerServiceDefinition] = []
-  /// The server programs, keyed by their index in `services`. Each is created on first use.
-  var servers: SortedMap<Int, NetworkProgramID> = [:]
-  var hasStartedWorkers = false
-  /// The commands that the simulator could not run in this container, and the fallbacks that it used.
-  var substitutions = ContainerFallbackState()
-  /// Network events queued while the container is paused or hung.
-  var heldEvents: [(program: NetworkProgramID, event: NetworkProgramEvent)] = []
   /// Stdout data after the last newline.
   var unfinishedOutput: [UInt8] = []
   var unfinishedError: [UInt8] = []
@@ -61,13 +45,16 @@ struct RunningContainer: Sendable {
     var withVolumes: Bool
   }
 
-  init(startingUntil instant: Instant, launch: ResolvedCommand) {
+  init(startingUntil instant: Instant, simulated: SimulatedRun?) {
     phase = .starting(instant)
-    self.launch = launch
+    self.simulated = simulated
   }
 
-  /// Whether any of the simulated servers in `services` has been started.
-  var hasStartedServices: Bool { servers.contains { $0.key != Engine.dependencyServerIndex } }
+  /// Whether the main process is a server that listens. The lab takes a real program to do so while it runs.
+  var isServing: Bool { simulated == nil ? phase == .running : simulated?.process?.isServing ?? false }
+
+  /// Whether the main process has begun, and is no server that has yet to listen.
+  var hasFinishedStarting: Bool { simulated == nil ? phase == .running : simulated?.process?.isStarting == false }
 
   /// The time of the container's next timer, if any. Its health check has a timer of its own.
   var nextDeadline: Instant? {
@@ -75,7 +62,7 @@ struct RunningContainer: Sendable {
     case .starting(let instant): instant == .distantFuture ? nil : instant
     case .ending(_, let instant): instant
     case .running:
-      earliest(pausedAt == nil && hungAt == nil ? process?.nextDeadline : nil, killAt)
+      earliest(pausedAt == nil && hungAt == nil ? simulated?.process?.nextDeadline : nil, killAt)
     }
   }
 

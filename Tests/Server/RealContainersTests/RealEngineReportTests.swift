@@ -39,6 +39,23 @@ import Workloads
     #expect(state?.status == .exited && state?.isOOMKilled == true)
   }
 
+  @Test("a real container has no simulated files to read, change or commit")
+  mutating func noFiles() {
+    #expect(throws: EngineError.self) { try engine.files(of: "one", at: .zero) }
+    #expect(throws: EngineError.self) { try engine.makeLayerFromChanges(of: "one", at: .zero) }
+    #expect(throws: (any Error).self) { try engine.modifyContainerFiles(of: "one", at: .zero) { _ in } }
+  }
+
+  @Test("a container stays real without its image, also on a disk that is read again")
+  mutating func kindOutlivesImage() throws {
+    engine.handleRealDockerEvent(.failed(run, "executable file not found"), at: .zero, into: &out)
+    _ = try engine.removeImage("app", force: true, at: .zero, into: &out)
+    let disk = try #require(EnginePersistentState(archived: engine.disk.archived()))
+    let reopened = Engine(hostname: "node", rng: SeededRNG(seed: 1, label: "test"), config: engine.config, disk: disk)
+    #expect(engine.images.isEmpty && engine.containers.map(\.isReal) == [true])
+    #expect(reopened.containers.map(\.isReal) == [true])
+  }
+
   @Test("a stop completes after its grace period even if the real engine is silent, and a late report is ignored")
   mutating func silent() throws {
     engine.handleRealDockerEvent(.started(run), at: .zero, into: &out)

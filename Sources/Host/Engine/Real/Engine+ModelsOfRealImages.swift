@@ -7,12 +7,17 @@ import Workloads
 extension Engine {
   /// Returns why a container runs as a model although its image or label asks for the real engine; nil if it does not.
   public func reasonForModel(ofRealContainer id: ContainerID) -> String? {
-    guard let number = disk.numbers[id], asksForRealDocker(number) else { return nil }
+    guard let number = disk.numbers[id], isModelOfRealContainer(number) else { return nil }
     return reasonForModel(with: disk.containers[existing: number].host.value)
   }
 
   func isModelOfRealContainer(_ containerNumber: ContainerNumber) -> Bool {
-    asksForRealDocker(containerNumber) && !runsOnRealDocker(containerNumber)
+    guard config.real != nil, let container = disk.containers[containerNumber],
+      !memory.buildSteps.contains(containerNumber)
+    else {
+      return false
+    }
+    return asksForRealDocker(container) && reasonForModel(with: container.host.value) != nil
   }
 
   /// On a node, a setting that a real container may not have makes its start fail. The laptop runs a model instead,

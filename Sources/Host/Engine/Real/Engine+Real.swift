@@ -17,17 +17,9 @@ struct RealDockerProcessTable: Sendable {
 /// Support for containers whose processes run on a real Docker engine.
 ///
 /// The simulated engine still manages their names, states, logs, events, restart policies, grace periods and health
-/// status. Each real process is represented by an idle placeholder process. Input to the placeholder is forwarded as a
-/// `RealDockerEngineRequest`. Each `RealDockerEngineEvent` that comes back is handled as if the placeholder had
-/// produced it.
-///
-/// SIGKILL ends the placeholder at once, without waiting for the real engine, so a hung real engine cannot block a
-/// node.
+/// status. Input to a real process is forwarded as a `RealDockerEngineRequest`, and its output and exit come back as
+/// `RealDockerEngineEvent`s.
 extension Engine {
-  /// A simulated program that does nothing. The engine runs it in place of a process that runs on the real Docker
-  /// engine.
-  static let standIn = ResolvedCommand.program(Shared(SimulatedProgram(onStop: .none)))
-
   /// Whether any requests for the real Docker engine are waiting to be collected.
   public var hasRealActions: Bool { !memory.real.actions.isEmpty }
 
@@ -35,37 +27,6 @@ extension Engine {
   public mutating func drainRequestsForRealDocker() -> [RealDockerEngineRequest] {
     defer { memory.real.actions = [] }
     return memory.real.actions
-  }
-
-  /// Returns whether a container runs on the real Docker engine.
-  public func runsOnRealDocker(_ id: ContainerID) -> Bool {
-    config.real != nil && disk.numbers[id].map(runsOnRealDocker) ?? false
-  }
-
-  func runsOnRealDocker(_ containerNumber: ContainerNumber) -> Bool {
-    guard asksForRealDocker(containerNumber) else { return false }
-    return reasonForModel(with: disk.containers[existing: containerNumber].host.value) == nil
-  }
-
-  /// Returns whether a container's image or label selects the real Docker engine.
-  func asksForRealDocker(_ containerNumber: ContainerNumber) -> Bool {
-    guard config.real != nil, let container = disk.containers[containerNumber],
-      !memory.buildSteps.contains(containerNumber)
-    else {
-      return false
-    }
-    return hasRunOnRealDockerLabel(container.config.value) || disk.images[container.image]?.isReal ?? false
-  }
-
-  func hasRunOnRealDockerLabel(_ requestedConfig: ContainerConfig) -> Bool {
-    config.real != nil && !config.hostsMachines && requestedConfig.labels[RealContainerSelector.label] == "true"
-  }
-
-  /// Returns whether an image that no registry of the lab has comes from the real engine. The laptop's machines are
-  /// simulated, whatever their image is called.
-  public func fetchesFromRealDocker(_ reference: ImageReference) -> Bool {
-    guard config.real?.includes(reference) == true else { return false }
-    return !config.hostsMachines || config.library.value.matchingPersona(of: reference)?.hasDockerd != true
   }
 
   /// Returns the ID of a real container's current main process; nil if it is simulated or not running.
@@ -87,8 +48,9 @@ extension Engine {
     }
     // Drop the digest: a simulated image's digest does not exist on the real engine.
     let name = String(container.config.value.image.prefix { $0 != "@" })
+    let hasRealImage = disk.images[container.image]?.isReal ?? !hasRunOnRealDockerLabel(container.config.value)
     return RealContainerDesiredState(
-      container: container, image: disk.images[container.image]?.isReal ?? false ? "sha256:\(container.image)" : name,
+      container: container, image: hasRealImage ? "sha256:\(container.image)" : name,
       mounts: realMounts(of: container), linkVariables: linkEnvironmentVariables(of: container),
       files: memory.injectedFiles[containerNumber] ?? [],
       namespace: networkNamespaceOwner(of: container.id)?.id ?? container.id,
@@ -110,23 +72,24 @@ extension Engine {
   /// Queues a request for the real engine that concerns no process.
   public mutating func sendToRealDocker(_ request: RealDockerEngineRequest) { memory.real.actions.append(request) }
 
-  /// Asks the real engine to run an exec. Does nothing for a simulated container.
+  /// Asks the real engine to run an exec or a health check.
   mutating func requestExecOnRealDocker(
     _ id: ExecID, spec: ExecSpec, for owner: ContainerProcessKey, in containerNumber: ContainerNumber
   ) {
-    guard runsOnRealDocker(containerNumber) else { return }
     memory.real.owners[id] = owner
     memory.real.actions.append(.exec(id, disk.containers[existing: containerNumber].id, spec))
   }
 
-  /// Forwards a signal or stdin data to a process on the real Docker engine. Returns false if nothing was forwarded, in
-  /// which case the caller must deliver the input to the simulated process.
-  mutating func tryForwardToRealProcess(_ input: ProcessInput, to owner: ContainerProcessKey) -> Bool {
-    guard let id = memory.real.process(of: owner) else { return false }
-    if case .wake = input { return false }
-    if case .signal(.kill) = input { return false }
-    memory.real.actions.append(.sendInput(id, input))
-    return true
+  /// Forwards a signal or stdin data to a process on the real Docker engine. SIGKILL ends the process at once for its
+  /// node, so that a hung real engine cannot block a node.
+  mutating func stepRealProcess(
+    _ id: RealProcessID, input: ProcessInput, at now: Instant, into out: inout Outbox<EngineClientNotification>
+  ) {
+    switch input {
+    case .wake: break
+    case .signal(.kill): recordExit(ofRealProcess: id, code: Signal.kill.exitCode, at: now, into: &out)
+    default: memory.real.actions.append(.sendInput(id, input))
+    }
   }
 
   /// Ends a process that runs on the real Docker engine. Later events for that process are ignored.
@@ -136,7 +99,7 @@ extension Engine {
     memory.real.actions.append(.end(id))
   }
 
-  /// For a container that runs on the real Docker engine, returns the ID of the placeholder program that relays its
+  /// For a container that runs on the real Docker engine, returns the ID of the program that relays its
   /// traffic to and from the simulated network.
   func realContainerRelayProgramID(of containerNumber: ContainerNumber) -> NetworkProgramID? {
     memory.real.process(of: .main(containerNumber)).flatMap { id in
@@ -172,10 +135,13 @@ extension Engine {
       startMainProcess(of: number, at: now, into: &out)
     case .failed(let id, let why): handleRealProcessFailure(id, reason: why, at: now, into: &out)
     case .wrote(let id, let stream, let bytes):
-      performActions(ofRealProcess: id, actions: [.write(stream, bytes)], at: now, into: &out)
+      guard let owner = memory.real.owners[id] else { return }
+      writeProcessOutput(bytes, to: stream, of: owner, at: now, into: &out)
     case .exited(let id, let code, let isOutOfMemory):
-      performActions(
-        ofRealProcess: id, actions: (isOutOfMemory ? [.ranOutOfMemory] : []) + [.exit(code)], at: now, into: &out)
+      if isOutOfMemory, case .main(let number)? = memory.real.owners[id] {
+        recordOutOfMemory(number, at: now, into: &out)
+      }
+      recordExit(ofRealProcess: id, code: code, at: now, into: &out)
     case .performedNetworkAction(let id, let order):
       guard case .main(let number)? = memory.real.owners[id],
         let program = realContainerRelayProgramID(of: number)
@@ -193,26 +159,31 @@ extension Engine {
     if let reference { assignTag(to: image.id, reference: reference, at: now) }
   }
 
-  private mutating func performActions(
-    ofRealProcess id: RealProcessID, actions: [ProcessAction], at now: Instant,
-    into out: inout Outbox<EngineClientNotification>
+  private mutating func recordExit(
+    ofRealProcess id: RealProcessID, code: Int32, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
     guard let owner = memory.real.owners[id] else { return }
-    for action in actions { _ = performProcessAction(action, of: owner, at: now, into: &out) }
+    switch owner {
+    case .main(let number): recordMainProcessExit(of: number, exitCode: code, at: now)
+    case .probe(let number): endHealthProbe(of: number, exitCode: code, outputPrefix: nil, at: now, into: &out)
+    case .exec(let exec): endExec(execNumber: exec, exitCode: code, at: now, into: &out)
+    }
     rescheduleTimer(ofProcess: owner)
   }
 
   private mutating func handleRealProcessFailure(
     _ id: RealProcessID, reason: String, at now: Instant, into out: inout Outbox<EngineClientNotification>
   ) {
-    let writeMessage = ProcessAction.write(.error, Array((reason + "\n").utf8))
-    guard case .main(let number)? = memory.real.owners[id] else {
-      return performActions(ofRealProcess: id, actions: [writeMessage, .exit(126)], at: now, into: &out)
+    guard let owner = memory.real.owners[id] else { return }
+    let message = Array((reason + "\n").utf8)
+    guard case .main(let number) = owner else {
+      writeProcessOutput(message, to: .error, of: owner, at: now, into: &out)
+      return recordExit(ofRealProcess: id, code: 126, at: now, into: &out)
     }
     disk.containers[existing: number].state.error = reason
     guard case .starting? = memory.running[number]?.phase else {
-      return performActions(
-        ofRealProcess: id, actions: [writeMessage, .exit(Engine.lostExitCode)], at: now, into: &out)
+      writeProcessOutput(message, to: .error, of: owner, at: now, into: &out)
+      return recordExit(ofRealProcess: id, code: Engine.lostExitCode, at: now, into: &out)
     }
     // Source: moby/moby `daemon/errors.go` (`setExitCodeFromError`).
     let isMissing = reason.includes("executable file not found") || reason.includes("no such file or directory")

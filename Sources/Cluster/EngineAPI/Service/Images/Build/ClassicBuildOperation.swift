@@ -390,7 +390,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
         hosts: request.extraHosts)
       do throws(APIError) {
         container = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
-          try engine.createBuildStepContainer(spec, at: now, into: &out)
+          try engine.createContainer(spec, isBuildStep: true, at: now, into: &out)
         }
       } catch {
         throw ClassicBuildError(error.message)

@@ -106,7 +106,7 @@ struct BuildKitRunStep: Sendable {
     do throws(APIError) {
       let container = try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
         engine.storeImage(image)
-        return try engine.createBuildStepContainer(spec, at: now, into: &out)
+        return try engine.createContainer(spec, isBuildStep: true, at: now, into: &out)
       }
       self.container = container
       try node.mutateEngineThrowingAPIError(at: now) { engine, out throws(EngineError) in
