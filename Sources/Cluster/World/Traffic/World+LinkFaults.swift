@@ -9,24 +9,22 @@ extension World {
   /// Returns whether traffic can pass over every link of the path. If a link is blocked, also increments the network's
   /// count of blocked messages.
   mutating func isPathOpen(_ networkPath: NetworkPath) -> Bool {
-    if !mayHinderTraffic { return true }
+    guard mayHinderTraffic, let link = blockedLink(on: networkPath) else { return true }
+    network.recordBlockedTraffic(between: link.from, and: link.to)
+    return false
+  }
+
+  /// Returns the first link of a path over which no traffic can pass.
+  func blockedLink(on networkPath: NetworkPath) -> NetworkPath.Hop? {
     if let entrance = networkPath.entrance {
       let isBlocked = network.isPortBlocked(entrance.port, at: entrance.to, isUDP: entrance.transport == .udp)
-      if isBlocked || faults.contains(.cut(entrance.to)) {
-        network.recordBlockedTraffic(between: entrance.to, and: entrance.to)
-        return false
-      }
+      if isBlocked || faults.contains(.cut(entrance.to)) { return entrance }
     }
-    for leg in networkPath.legs {
-      let isOpen =
-        leg.overlay == nil
-        ? network.isPortReachable(leg.port, from: leg.from, to: leg.to, isUDP: leg.transport == .udp)
-        : isOverlayTunnelOpen(between: leg.from, and: leg.to)
-      if isOpen { continue }
-      network.recordBlockedTraffic(between: leg.from, and: leg.to)
-      return false
+    return networkPath.legs.first { leg in
+      leg.overlay == nil
+        ? !network.isPortReachable(leg.port, from: leg.from, to: leg.to, isUDP: leg.transport == .udp)
+        : !isOverlayTunnelOpen(between: leg.from, and: leg.to)
     }
-    return true
   }
 
   /// A firewall treats each direction of a tunnel as a separate flow.
@@ -53,16 +51,28 @@ extension World {
 
   /// Returns whether the packets for `size` bytes fit the MTU of every link on the path.
   mutating func fitsMTU(byteCount size: Int, through networkPath: NetworkPath) -> Bool {
-    for active in faults.active {
-      guard case .narrowMTU(let host, let limit) = active.fault else { continue }
-      for leg in networkPath.legs + (networkPath.entrance.map { [$0] } ?? []) where leg.from == host || leg.to == host {
-        let overlay = leg.overlay.flatMap { self[leg.from].engine.network($0) }
-        if min(size + (overlay?.tunnelOverhead ?? 0), overlay?.linkMTU ?? 1500) <= limit { continue }
-        faultHits[active.id, default: 0] += 1
-        return false
-      }
+    for active in faults.active where size > largestPacket(through: networkPath, under: active.fault) {
+      faultHits[active.id, default: 0] += 1
+      return false
     }
     return true
+  }
+
+  /// Returns the size of the largest packet that a fault lets through a path. It is `Int.max` if all pass, because
+  /// senders split what is larger than their own link's MTU.
+  func largestPacket(through networkPath: NetworkPath, under fault: Fault) -> Int {
+    guard case .narrowMTU(let host, let limit) = fault else { return .max }
+    var largest = Int.max
+    for leg in networkPath.legs + (networkPath.entrance.map { [$0] } ?? []) where leg.from == host || leg.to == host {
+      let overlay = leg.overlay.flatMap { self[leg.from].engine.network($0) }
+      if overlay?.linkMTU ?? 1500 > limit { largest = min(largest, limit - (overlay?.tunnelOverhead ?? 0)) }
+    }
+    return largest
+  }
+
+  /// Returns whether one packet that nobody sends again is lost on a path.
+  mutating func samplePacketLoss(on networkPath: NetworkPath) -> Bool {
+    networkPath.legs.contains { network.samplePacketLoss(from: $0.from, to: $0.to, rng: &traffic.rng) }
   }
 
   /// Returns the one-way latency of a path: a small delay within the machine plus the latency of each link.

@@ -77,14 +77,17 @@ extension World {
   }
 
   /// Returns the networks on which a container's DNS queries are resolved, overlay networks first. The ingress network
-  /// and the default bridge have no DNS names.
+  /// and the default bridge have no DNS names. Within each kind they are in the order of their names, internal ones last.
+  ///
+  /// Source: moby/moby `daemon/libnetwork/sandbox.go` (`Endpoint.Less`); measured, a real 28.5.2 swarm.
   private mutating func dnsSearchNetworks(of container: Container, on host: HostID) -> [DNSSearchNetwork] {
     var overlays = [DNSSearchNetwork]()
     var others = [DNSSearchNetwork]()
-    for endpoint in container.endpoints where endpoint.isUp {
-      guard let record = self[host].engine.network(endpoint.network), !record.isIngress, !record.isPredefined else {
-        continue
-      }
+    var records = container.endpoints.compactMap { $0.isUp ? self[host].engine.network($0.network) : nil }
+    if !plan.engine.behavesAsInFormat1 {
+      records.sort { $0.isInternal == $1.isInternal ? $0.name < $1.name : $1.isInternal }
+    }
+    for record in records where !record.isIngress && !record.isPredefined {
       if record.hasSwarmAddresses {
         overlays.append(DNSSearchNetwork(name: record.name, view: networkView(of: record.id, seenFrom: host)))
       } else {
@@ -137,7 +140,7 @@ extension World {
     else {
       return
     }
-    for leg in path.legs where network.samplePacketLoss(from: leg.from, to: leg.to, rng: &traffic.rng) { return }
+    if samplePacketLoss(on: path) { return }
     let time = oneWayLatency(of: path) + oneWayLatency(of: path) + extra
     let routers = routers(from: origin, to: address, crossesInternet: extra > .zero)
     let router = routers.dropFirst(max(0, hops - 1)).first

@@ -190,8 +190,9 @@ extension World {
     if self[host].engine.networks.contains(where: { $0.gateway == target.ip && $0.driver == "bridge" }) {
       return routeToHostPort(host, at: target, over: transport, from: own.first ?? target.ip, pathSoFar: NetworkPath())
     }
-    // A machine's bridge networks are isolated from each other.
-    if self[host].engine.networks.contains(where: { !$0.isSwarm && $0.subnet?.contains(target.ip) ?? false }) {
+    // A machine's bridge networks are isolated from each other. The laptop's network of machines stands for a real one.
+    let bridge = self[host].engine.networks.first { !$0.isSwarm && $0.subnet?.contains(target.ip) ?? false }
+    if let bridge, host != laptop || bridge.name != DockerNetworkForLabMachines.name {
       return endRoute(.silence, because: .isolatedNetwork)
     }
     return routeFromNode(host, to: target, over: transport)
