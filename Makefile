@@ -3,8 +3,8 @@
 .NOTPARALLEL:
 .PHONY: help setup check quick build install uninstall dist test test-slow test-integration test-release test-all fmt lint lint-scripts \
   macos labs incidents verdicts released real backend browser screenshots walk kills clients registry packages chaos fuzz replay golden \
-  bench bench-build bench-storage bench-rewind bench-class bench-markdown history proto docs compatibility record-release valgrind swiftbuild
-SWIFT_SOURCES := Sources Tests Package.swift
+  bench bench-build bench-storage bench-rewind bench-class bench-real bench-markdown history proto docs compatibility record-release valgrind swiftbuild
+SWIFT_SOURCES := Sources Plugins Tests Package.swift
 OPTIMISED := .build/release/swarmlab
 QUICK := .build/quick/debug/swarmlab
 SWARMLAB ?= $(QUICK)
@@ -154,6 +154,9 @@ bench-storage: build  ## measure folder size, memory and resume time at 1x and 1
 
 bench-rewind: build  ## time a rewind beside a fresh `up`
 	@python3 -B Tests/Integration/rewind.py $(OPTIMISED)
+
+bench-real: build  ## measure the traffic between real containers beside the engine's bridge; needs root and iperf3
+	@sh scripts/bench-real
 
 bench-class: build  ## measure a class of 100 scripted students; ARGS="STUDENTS SECONDS"
 	@sh scripts/bench-class $(ARGS)

@@ -28,10 +28,11 @@ let indexing: [SwiftSetting] =
 
 func module(
   _ layer: String, _ name: String, _ imports: [Target.Dependency] = [], settings: [SwiftSetting] = standard,
-  exclude: [String] = []
+  exclude: [String] = [], plugins: [Target.PluginUsage] = []
 ) -> Target {
   .target(
-    name: name, dependencies: imports, path: "Sources/\(layer)/\(name)", exclude: exclude, swiftSettings: settings)
+    name: name, dependencies: imports, path: "Sources/\(layer)/\(name)", exclude: exclude, swiftSettings: settings,
+    plugins: plugins.isEmpty ? nil : plugins)
 }
 
 func tests(_ layer: String, _ name: String, _ imports: [Target.Dependency], resources: [Resource] = []) -> Target {
@@ -128,7 +129,9 @@ let package = Package(
         library("SwiftProtobuf", "swift-protobuf"),
       ], exclude: ["Messages/buildkit.proto"]),
     module("Server", "LabStore", ["GuestCLI", "HTTP", "Personas", "Simulation"]),
-    module("Server", "RealContainers", ["BuildKit", "EngineTransport", "LabStore"]),
+    .plugin(name: "CompileSidecar", capability: .buildTool(), path: "Plugins/CompileSidecar"),
+    module("Server", "SidecarProgram", exclude: ["C", "compile.sh"], plugins: ["CompileSidecar"]),
+    module("Server", "RealContainers", ["BuildKit", "EngineTransport", "LabStore", "SidecarProgram"]),
     module("Server", "PortProxy", ["LabStore"]),
     module("Server", "LabClient", ["EngineTransport", "LabStore"]),
     module("Server", "Dashboard", ["EmbeddedFiles", "LabStore"], exclude: ["Files"]),
@@ -255,6 +258,6 @@ for target in package.targets {
 if let wanted = Context.environment["SWARMLAB_TEST_TARGETS"]?.split(separator: " ").map(String.init) {
   let imported = package.targets.filter { wanted.contains($0.name) }.flatMap { names(of: $0.dependencies) }
   let needed = Set(wanted + imported)
-  package.targets.removeAll { !needed.contains($0.name) }
+  package.targets.removeAll { !needed.contains($0.name) && $0.type != .plugin }
   package.products.removeAll { !needed.contains($0.name) }
 }

@@ -56,6 +56,8 @@ HIDDEN_DECLARATIONS = {
 }
 # SwiftPM generates this for a target with resources.
 RESOURCE_ACCESSOR = "import Foundation\nextension Bundle { static var module: Bundle { .main } }\n"
+# The plugin CompileSidecar generates this.
+SIDECAR_PROGRAMS = "let amd64Program: [UInt8] = []\nlet arm64Program: [UInt8] = []\n"
 DECLARATIONS_ONLY = ["-emit-module", "-experimental-skip-all-function-bodies", "-suppress-warnings"]
 
 
@@ -143,6 +145,8 @@ def arguments_for(module: str) -> list[str]:
     if module == "SystemPackage":
         flags += " -D SYSTEM_PACKAGE -D SYSTEM_PACKAGE_DARWIN"
         return flags.split() + SYSTEM_VERSIONS + [str(path) for path in sources(module)]
+    if module == "SidecarProgram":
+        flags += " " + write("programs.swift", SIDECAR_PROGRAMS)
     if module == "NIOPosix":
         flags += " " + write("dispatch.swift", "public final class DispatchQueue: Sendable {}")
     return flags.split() + [str(path) for path in sources(module)]

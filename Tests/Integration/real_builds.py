@@ -40,6 +40,8 @@ def the_laptop_keeps_its_models(lab, engine):
     (lab.folder / "Dockerfile").write_text("FROM docker:dind\nRUN echo own >/note\n")
     on_laptop(lab, "docker build -q -t machine . && docker run -d --privileged --name extra machine")
     eventually(lambda: lab.shell("docker info -f {{.OSType}}; cat /note", on="extra").split() == ["linux", "own"])
+    (lab.folder / "Dockerfile").write_text("FROM alpine\nRUN echo offline >/note\n")
+    expect(on_laptop(lab, "docker build -q -t offline . >/dev/null 2>&1; docker run --rm offline cat /note"), "offline")
     on_laptop(lab, "docker run -d --name web nginx:alpine; docker run -d --name raw --network host busybox sleep 9999")
     expect_within(lab.check("status"), "web: runs as a model", "raw: runs as a model")
 
@@ -57,6 +59,10 @@ def an_image_stays_on_its_node_until_it_is_pushed(lab, engine):
     expect(lab.shell("docker run -q --pull always --rm team/app:1", on="worker1"), "42")
 
 
+def a_node_may_have_more_cpus_than_the_engine(lab, engine):
+    expect(lab.shell("docker run -q --rm --cpus 500 --cpuset-cpus 499 busybox echo ran"), "ran")
+
+
 def main():
     isolate()
     with Dockerd() as engine:
@@ -67,8 +73,9 @@ def main():
                 the_laptop_keeps_its_models,
             ]
             run_checks(checks, lab, engine)
-        with LabCommands(sys.argv[1], *options, "--images", "per-node") as lab:
-            run_checks([an_image_stays_on_its_node_until_it_is_pushed], lab, engine)
+        with LabCommands(sys.argv[1], *options, "--images", "per-node", "--cpus", "512") as lab:
+            checks = [an_image_stays_on_its_node_until_it_is_pushed, a_node_may_have_more_cpus_than_the_engine]
+            run_checks(checks, lab, engine)
         expect_within(str(engine.ask("GET", "/images/json")), "shared:1", "mine:latest")
 
 

@@ -112,6 +112,12 @@ def check_hidden_dependency(project):
     assert lost_requests(corrected) > 3
 
 
+def check_missed_fault(project):
+    claim = ["--fault", "fill-disk worker1", "--for", "2s", "--expect", "requests succeed", *REQUESTS]
+    output, _ = finish(project.start(*CLUSTER, *claim, "--containers", "real"), status=2)
+    assert "real programs can still write" in " ".join(output.split()), output
+
+
 def check_interruption(project):
     for number in [signal.SIGINT, signal.SIGTERM]:
         process = project.start(*CLUSTER, "--containers", "real")
@@ -155,7 +161,9 @@ def main():
         import_programs(engine)
         project = Project(sys.argv[1], engine, folder)
         before = project.objects()
-        for check in [check_hidden_dependency, check_interruption, check_error, check_question_on_manager]:
+        for check in [
+            check_hidden_dependency, check_missed_fault, check_interruption, check_error, check_question_on_manager,
+        ]:
             began = time.monotonic()
             check(project)
             assert project.objects() == before, project.objects()

@@ -77,10 +77,7 @@ struct SwarmlabCommand: ParsableCommand {
       {
         throw program.run(arguments)
       }
-      if CommandLine.arguments == [NetworkSidecarProgram.path, FileSidecarProgram.argument] {
-        FileSidecarProgram.run()
-      }
-      if CommandLine.arguments.first == NetworkSidecarProgram.path { NetworkSidecarProgram.run() }
+      if CommandLine.arguments == [FileSidecarProgram.path] { FileSidecarProgram.run() }
       if CommandLine.arguments.first == SharedSimulationServer.programName { try SharedSimulationServer.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
       if arguments.first == DockerdCommand._commandName {

@@ -12,7 +12,11 @@ extension LabControlSocketClient {
   package func perform(_ command: ControlCommand, for host: any CLIHost) throws(LabError) -> ControlReply {
     switch command {
     case .fault(let arguments):
-      return .fault(FaultOutcome(reply: try post("/chaos", ["words": .stringArray(arguments)])))
+      let answer = try post("/chaos", ["words": .stringArray(arguments)])
+      for part in answer["missed"].strings {
+        host.write(Array("swarmlab: warning: \(part.printable).\n".utf8), to: .error)
+      }
+      return .fault(FaultOutcome(reply: answer))
     case .listFaults:
       let answer = try get("/chaos")
       if let note = answer["note"].string { host.write(Array("\(note)\n".utf8), to: .error) }

@@ -11,7 +11,7 @@ extension World {
   public var unmodelled: [String] { unmodelled(includingStandIns: true) }
 
   public func unmodelled(includingStandIns: Bool) -> [String] {
-    var gaps = hosts.flatMap { self[$0].engine.gaps } + unpushedImageGaps
+    var gaps = hosts.flatMap { self[$0].engine.gaps } + unpushedImageGaps + missedFaultGaps
     for (server, instant) in missingServers where now - instant < .minutes(5) {
       gaps.append(
         UnsimulatedFeature(

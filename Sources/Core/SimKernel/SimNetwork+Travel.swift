@@ -42,6 +42,14 @@ extension SimNetwork {
   /// Returns the injected one-way latency of a host's link.
   public func addedLatency(at host: HostID) -> Duration { transport.impairments[host]?.addedLatency ?? .zero }
 
+  /// Returns the share of the packets between two hosts that is lost, from 0 to 1.
+  public func lossRate(between a: HostID, and b: HostID) -> Double {
+    let impairments = [
+      transport.impairments[a], transport.impairments[b], transport.routeImpairment(between: a, and: b),
+    ]
+    return 1 - impairments.reduce(1) { $0 * (1 - Double($1?.lossPercent ?? 0) / 100) }
+  }
+
   /// Whether a single packet between two hosts is lost.
   public mutating func samplePacketLoss(from a: HostID, to b: HostID, rng: inout SeededRNG) -> Bool {
     if a == b { return false }

@@ -106,6 +106,7 @@ extension Engine {
     memory.buildSteps[containerNumber] = nil
     queueMachineEventIfNode(for: containerNumber) { .gone($0) }
     guard let container = disk.removeContainer(containerNumber) else { return }
+    memory.real.layerSizes[container.id] = nil
     invalidateCachedDiskUsage()
     if withVolumes {
       for mount in container.mounts where mount.kind == .volume && disk.volumes[mount.source]?.isAnonymous ?? false {

@@ -319,6 +319,9 @@ extension Engine {
     }
   }
 
+  /// Returns whether a program's network events are being queued, because it is paused or hung.
+  public func holdsEvents(of id: NetworkProgramID) -> Bool { memory.programs[id].map(isProgramPausedOrHung) ?? false }
+
   /// Returns whether a program's container is paused, or the program belongs to a hung main process.
   private func isProgramPausedOrHung(_ program: RunningNetworkProgram) -> Bool {
     if memory.running.read(program.container, { $0.pausedAt }) != nil { return true }

@@ -135,6 +135,7 @@ extension Engine {
 
   /// Returns the total size in bytes of the container's files that differ from its image.
   public func writableLayerSize(of container: Container) -> UInt64 {
+    if container.isReal { return memory.real.layerSizes[container.id] ?? 0 }
     guard let own = container.files, let image = disk.images[container.image] else { return 0 }
     let fresh = initialFileSystem(of: image)
     var size: UInt64 = 0

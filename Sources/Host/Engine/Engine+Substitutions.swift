@@ -216,8 +216,8 @@ extension Engine {
     }
     if reason == nil, code != 0 { reason = guessThatFailedHealthCheck(probe, of: containerNumber, exitCode: code) }
     guard let reason else { return nil }
-    memory.running[existing: containerNumber].simulated?.substitutions.healthCheckReason =
-      capturedHealthCheckReason(for: probe.command) ?? reason
+    let shownReason = capturedHealthCheckReason(for: probe.command) ?? reason
+    memory.running[existing: containerNumber].simulated?.substitutions.healthCheckReason = shownReason
     if standInBehavior(of: containerNumber) == nil { return seemsHealthy(containerNumber) ? 0 : 1 }
     let run = memory.running[existing: containerNumber]
     return run.hungAt == nil && run.hasFinishedStarting ? 0 : 1

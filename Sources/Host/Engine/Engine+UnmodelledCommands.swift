@@ -102,10 +102,10 @@ extension Engine {
   mutating func updateScriptGaps(of owner: ContainerProcessKey, _ change: (inout ScriptGaps) -> Void) {
     switch owner {
     case .main(let number):
-      memory.running.update(number) {
-        if var gaps = $0.simulated?.substitutions.startScript {
-          change(&gaps); $0.simulated?.substitutions.startScript = gaps
-        }
+      memory.running.update(number) { run in
+        guard var gaps = run.simulated?.substitutions.startScript else { return }
+        change(&gaps)
+        run.simulated?.substitutions.startScript = gaps
       }
     case .probe(let number):
       memory.running.update(number) { run in

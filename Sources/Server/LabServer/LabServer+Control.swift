@@ -53,7 +53,7 @@ extension LabServer: DashboardServerDelegate {
     case ("GET", "/machines"): sendJSONResponse(to: connection, body: machinesJSON)
     case ("POST", "/select"): sendNodes(matching: body["nodes"].string ?? "", to: connection)
     case ("GET", "/unmodelled"):
-      let gaps = world.unmodelledSettingDescriptions() + outdatedMounts + realFileGaps
+      let gaps = world.unmodelledSettingDescriptions() + outdatedMounts + realFileGaps + unappliedRealStates
       sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("notModelled", gaps) })
     case ("POST", "/conflicts"):
       let conflicts = laptopFiles.takeUnreported(of: world.uploadConflicts()) + outdatedMounts

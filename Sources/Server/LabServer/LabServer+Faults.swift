@@ -1,3 +1,4 @@
+import Engine
 import EngineTypes
 import HTTP
 import LabStore
@@ -38,15 +39,19 @@ extension LabServer {
       return sendErrorResponse(to: connection, status: 500, message: "it is done, but cannot be kept: \(failure)")
     }
     ports?.rescanChangedPorts()
-    afterListenersOpen { [self] in
-      sendJSONResponse(
-        to: connection,
-        body: encodeJSONObject {
-          writeClockFields(&$0)
-          $0.field("moot", outcome.isMoot)
-          if let reason = outcome.reason { $0.field("reason", reason) }
-        })
-    }
+    afterFaultsReachRealContainers { [self] in afterListenersOpen { [self] in send(outcome, to: connection) } }
+  }
+
+  private func send(_ outcome: FaultOutcome, to connection: HTTPConnection) {
+    let missed = world.world.missedFaultGaps.map { "\($0.subject): \($0.text)" } + unappliedRealStates
+    sendJSONResponse(
+      to: connection,
+      body: encodeJSONObject {
+        writeClockFields(&$0)
+        $0.field("moot", outcome.isMoot)
+        if let reason = outcome.reason { $0.field("reason", reason) }
+        if !missed.isEmpty, !isWithholding { $0.field("missed") { $0.array(missed) { $0.writeString($1) } } }
+      })
   }
 
   /// The faults that were injected after a challenge's set-up. A firewall is none, since each edit of it renews its fault.

@@ -3,6 +3,8 @@ import HTTP
 import LabStore
 import NIOCore
 import PortProxy
+import RealContainers
+import World
 
 extension LabServer: PortForwardingDelegate {
   package func serveEngineAPI(ofNode node: Int, on channel: any Channel) throws {
@@ -30,9 +32,11 @@ extension LabServer: PortForwardingDelegate {
     pausedClients[id] = client
   }
 
-  /// Resumes reading from the paused clients whose data has crossed the simulated network.
-  func resumeReadingFromPausedClients() {
+  /// Resumes reading from the paused clients whose data has crossed the simulated network, unless a real container has
+  /// fallen behind in reading it.
+  package func resumeReadingFromPausedClients() {
     for (id, caller) in pausedClients where !world.hasDataInFlight(from: id) {
+      if let real, world.world.answeringSocket(of: id).map(real.isStreamFull) == true { continue }
       pausedClients[id] = nil
       caller.resumeSending()
     }

@@ -3,10 +3,14 @@ import EngineAPI
 import EngineTypes
 import HTTP
 import LabStore
+import NIOConcurrencyHelpers
 import NIOCore
 import OSSupport
+import PortProxy
 import RealContainers
+import SimBase
 import SimKernel
+import SimSockets
 import World
 
 /// Passes the simulation's actions for real containers to a `RealContainerRuntime`, and submits the
@@ -32,6 +36,8 @@ extension LabServer {
   func forwardActionsToRealEngine() {
     guard let real else { return }
     let actions = world.drainRealEngineActions()
+    // Packets must stop at a fault before the containers of a failed node are killed.
+    updatePacketPassages(of: real)
     let mark = world.realNodesVersion &* 2 &+ (pace.isPaused ? 1 : 0)
     if mark != realMark || actions.contains(where: \.order.needsCurrentNodes) {
       realMark = mark
@@ -47,12 +53,33 @@ extension LabServer {
     }
   }
 
+  private func updatePacketPassages(of real: RealContainerRuntime) {
+    let hasNewRoutes = world.world.packetRouteCount != packetPassages.count
+    guard hasNewRoutes || world.world.mayHinderTraffic || !packetPassages.allSatisfy(\.isHealthy) else { return }
+    let passages = world.world.packetPassages
+    if passages == packetPassages { return }
+    packetPassages = passages
+    real.setPacketPassages(passages)
+  }
+
+  /// Calls `body` once the faults so far have reached the real containers.
+  func afterFaultsReachRealContainers(_ body: @escaping () -> Void) {
+    guard let real else { return body() }
+    forwardActionsToRealEngine()
+    real.waitForFaults().assumeIsolated().whenComplete { _ in body() }
+  }
+
+  /// Where the real engine has not followed the simulation.
+  var unappliedRealStates: [String] { real?.unappliedStates.withLockedValue(\.values) ?? [] }
+
   /// Submits a request that the node will forward to the real engine. Returns false for any other request.
   ///
   /// The simulation gets it without its archive or password, so that neither reaches the journal.
   func trySubmitForRealEngine(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) -> Bool {
     guard real != nil, node < machines.count,
-      let forwarded = world.world.forwardedRequest(for: request, to: HostID(node))
+      let forwarded = world.world.forwardedRequest(for: request, to: HostID(node)),
+      // The node may come to answer this one by itself, and then needs the whole request.
+      forwarded.requiredImages.isEmpty
     else { return false }
     var journaled = request.hidingRegistryLogins
     if forwarded.hasClientsBody, forwarded.effect != .logsIn { journaled.body = [] }
@@ -119,6 +146,13 @@ extension LabServer: RealContainerLab {
     // An event about storage names its own machine.
     applyInputImmediately(.real(node: 0, event))
     processPendingWork()
+  }
+
+  package func hasUndeliveredData(on socket: SocketID, from run: RealProcessID, ofNode node: Int) -> Bool {
+    processPendingWork()
+    let (isInTransit, client) = world.world.progress(ofStream: socket, from: run, on: HostID(node))
+    guard case .caller(let caller)? = client.flatMap({ replies[$0] }) else { return isInTransit }
+    return isInTransit || caller.isReadingSlowly
   }
 
   package func persist() throws {

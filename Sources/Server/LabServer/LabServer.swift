@@ -101,6 +101,8 @@ package final class LabServer {
   private var heldOutputCounts: [RequestID: Int] = [:]
   /// The futures of the listening sockets that are still being bound for restarted nodes.
   private var opening: [EventLoopFuture<any Channel>] = []
+  /// What the runtime for real containers was last told about the routes between them.
+  var packetPassages: [PacketPassage] = []
   /// The number of clients whose output is queued because they read too slowly.
   package var slowReaderCount = 0
   /// The published-port clients that the server has stopped reading from. Reading resumes once a client's earlier data

@@ -10,7 +10,9 @@ import World
 extension LabServerSimulation {
   /// A value that changes whenever a node or one of its containers may have changed.
   var realNodesVersion: UInt64 {
-    world.hosts.reduce(world.portsRevision) { version, host in
+    // A `hang` changes a container without an event.
+    let revision = world.faults.active.reduce(world.portsRevision) { $0 &* 31 &+ UInt64($1.id.number) }
+    return world.hosts.reduce(revision) { version, host in
       let faults: UInt64 = (world.isFrozen(host) ? 1 : 0) + (world.isDisconnectedByFault(host) ? 2 : 0)
       return version &* 31 &+ faults
     }

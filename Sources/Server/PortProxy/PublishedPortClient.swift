@@ -6,6 +6,8 @@ import NIOCore
 /// A client program on the user's machine that is connected to a container's published port. The lab's server sends the
 /// container's data to the client through this protocol.
 package protocol PublishedPortClient: AnyObject {
+  /// Whether the container's data is being queued, because the client does not read it fast enough.
+  var isReadingSlowly: Bool { get }
   /// Delivers bytes from the container to the client.
   func deliver(_ bytes: [UInt8])
   /// Tells the client that the container has finished sending.

@@ -123,6 +123,8 @@ final class PublishedPortConnection: ChannelInboundHandler, PublishedPortClient 
 
   // MARK: From the lab
 
+  var isReadingSlowly: Bool { output.isBehind }
+
   func deliver(_ bytes: [UInt8]) {
     refusalResponse = nil
     writeOrCloseOnError { () throws(LabError) in try output.write(bytes) }

@@ -10,6 +10,7 @@ final class UDPPortRelay: ChannelInboundHandler {
 
   /// The simulated connection that carries the UDP datagrams of one sender address.
   private final class PerSenderConnection: PublishedPortClient {
+    let isReadingSlowly: Bool = false
     let client: SocketAddress
     let channel: any Channel
     var connectionID: RequestID?

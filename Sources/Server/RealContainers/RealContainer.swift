@@ -1,5 +1,6 @@
 import Engine
 import EngineTypes
+import NIOConcurrencyHelpers
 import SimBase
 
 /// A lab's container on the real Docker engine, together with the sidecar container whose network namespace it shares.
@@ -10,14 +11,15 @@ import SimBase
   /// Serialises the engine requests for this container.
   let line = SerialWorkQueue()
   unowned let runtime: RealContainerRuntime
-  private let nodeNumber: Int
+  let nodeNumber: Int
   private(set) var plan: RealContainerDesiredState
   private(set) var sidecar: NetworkSidecar?
   /// The container's ID on the real Docker engine, or nil until it has been created or looked up.
   private(set) var realID: String?
   private var sidecarID: String?
-  private var isRunning = false
+  private(set) var isRunning = false
   private var isPaused = false
+  private var isHung: Bool = false
   private var limits: JSON?
   /// The container's mounts, from its creation or lookup until it is killed.
   private(set) var mounts: ResolvedMounts?
@@ -26,7 +28,7 @@ import SimBase
 
   var node: NodeStateForRealEngine { runtime.nodes[nodeNumber] }
   var name: String { engine.resourceName(for: id.short, onNode: node.name) }
-  private var engine: RealEngineClient { runtime.engine }
+  var engine: RealEngineClient { runtime.engine }
 
   init(_ plan: RealContainerDesiredState, on node: Int, _ runtime: RealContainerRuntime) {
     id = plan.container.id
@@ -56,13 +58,28 @@ import SimBase
           isPaused.toggle()
         }
       }
-      if limits != plan.limits {
-        limits = plan.limits
-        try await engine.requestJSON(method: "POST", target: "/containers/\(realID)/update", body: plan.limits)
+      // A signal would make the engine unpause the container.
+      if isHung != plan.isHung, !isPaused {
+        let signal: JobControlSignal = plan.isHung ? .stop : .resume
+        try await pauseQueue.perform { [self] in try await signalProgram(signal, inContainer: realID) }
+        isHung = signal == .stop
       }
+      if case let wanted = try await wantedLimits(), limits != wanted {
+        limits = wanted
+        try await engine.requestJSON(method: "POST", target: "/containers/\(realID)/update", body: wanted)
+      }
+      runtime.unappliedStates.withLockedValue { $0[id] = nil }
     } catch {
-      runtime.log("the real container \(name) is not as \(plan.container.name) is to be: \(error)")
+      let text = "\(plan.container.name): a fault, pause or limit has not reached its real program: \(error)"
+      runtime.unappliedStates.withLockedValue { $0[id] = text }
+      runtime.log(text)
     }
+  }
+
+  private func wantedLimits() async throws -> JSON {
+    let host = plan.container.host.value
+    let namesCPUs = host.nanoCPUs > 0 || !host.cpusetCpus.isEmpty
+    return plan.limits(onEngineWithCPUs: namesCPUs ? try await runtime.cpuCount() : 0)
   }
 
   /// Runs `body` while none of the container's processes can run.
@@ -111,8 +128,13 @@ import SimBase
   /// Kills the container and its network sidecar. The next start looks both up again, because they may no longer exist
   /// on the real engine.
   func killWithSidecar() async {
-    sidecar?.close()
-    for id in [realID, sidecarID].compactMap(\.self) { await killContainer(withRealID: id) }
+    // The container's kernel closes its connections. Its peers learn of that only where no fault is in the way.
+    await runtime.waitForWithdrawals()
+    if let realID { await killContainer(withRealID: realID) }
+    await sidecar?.close()
+    if let sidecarID { await killContainer(withRealID: sidecarID) }
+    runtime.unappliedStates.withLockedValue { $0[id] = nil }
+    isHung = false
     sidecar = nil
     realID = nil
     mounts = nil
@@ -164,7 +186,8 @@ import SimBase
   }
 
   private func findOrCreate(with mounts: ResolvedMounts) async throws -> String {
-    if plan.namespace == id { sidecarID = try await findOrCreateSidecar() }
+    let nameFiles = try await mountsOfNameFiles()
+    if plan.namespace == id { sidecarID = try await findOrCreateSidecar(nameFiles: nameFiles) }
     guard let network = runtime.containers[plan.namespace]?.sidecarID else {
       throw RealEngineError(
         "a real container can share only another real container's network: put both on one network instead")
@@ -178,18 +201,25 @@ import SimBase
     } else {
       _ = try await runtime.images.fetchImage(ImageReference(plan.image), registryAuth: "")
     }
-    limits = plan.limits
+    let limits = try await wantedLimits()
+    self.limits = limits
     // The engine mounts a volume already now, to fill it from the image.
     return try await runtime.withMountsChecked(mounts) { [self] in
-      let body = plan.containerCreateBody(sidecarID: network, mounts: mounts)
+      var body = plan.containerCreateBody(sidecarID: network, mounts: mounts, nameFiles: nameFiles, limits: limits)
+      // Docker takes the sidecar's host name, and refuses another.
+      if try await engine.isPodman() { body = body.addingFields(of: ["Hostname": .string(plan.container.hostname)]) }
       return try await createContainer(
         named: name, body: body, labels: [RealEngineClient.mountsLabel: .string(mounts.digest)])
     }
   }
 
-  private func findOrCreateSidecar() async throws -> String {
-    if let id = try await findContainer(named: name + "-plug")?["Id"].string { return id }
-    let body = plan.sidecarCreateBody(image: try await runtime.sidecarImage.findOrCreateImageID())
+  private func findOrCreateSidecar(nameFiles: [JSON]) async throws -> String {
+    let image = try await runtime.sidecarImage.findOrCreateImageID()
+    if let found = try await findContainer(named: name + "-plug"), let id = found["Id"].string {
+      if found["Image"].string != image { try await runtime.sidecarImage.update(containerWithID: id) }
+      return id
+    }
+    let body = plan.sidecarCreateBody(image: image, nameFiles: nameFiles, on: engine)
     return try await createContainer(named: name + "-plug", body: body, labels: .object([]))
   }
 
@@ -216,13 +246,12 @@ import SimBase
     return found
   }
 
-  private func createContainer(named name: String, body: JSON, labels more: JSON) async throws -> String {
+  func createContainer(named name: String, body: JSON, labels more: JSON) async throws -> String {
     let labels = engine.labels.addingFields(of: [
       RealEngineClient.containerLabel: .string(id.description), "swarmlab.node": .string(node.name),
       "swarmlab.name": .string(plan.container.name),
     ])
     let request = body.addingFields(of: ["Labels": labels.addingFields(of: more)])
-    let made = try await engine.requestJSON(method: "POST", target: "/containers/create?name=" + name, body: request)
-    return made["Id"].string ?? name
+    return try await engine.createContainer(named: name, body: request)
   }
 }

@@ -11,7 +11,9 @@ extension RealContainerDesiredState {
 
   /// Returns the body of the request that creates this container on the real engine. It omits logging, health checks
   /// and restart policies, which the simulated node handles.
-  func containerCreateBody(sidecarID: String, mounts: ResolvedMounts) -> JSON {
+  func containerCreateBody(sidecarID: String, mounts: ResolvedMounts, nameFiles: [JSON], limits: JSON) -> JSON {
+    let ownMounts = mounts.mounts + mounts.socketsAndSecrets
+    let nameFiles = nameFiles.filter { file in !ownMounts.contains { $0["Target"] == file["Target"] } }
     let config = container.config.value
     let host = container.host.value
     let ulimits: [JSON] = (host.limits ?? []).map {
@@ -19,7 +21,7 @@ extension RealContainerDesiredState {
     }
     let machine: JSON = [
       "NetworkMode": .string("container:" + sidecarID), "LogConfig": ["Type": "none"],
-      "Mounts": .array(mounts.mounts + mounts.socketsAndSecrets), "Tmpfs": .object(mounts.tmpfs),
+      "Mounts": .array(ownMounts + nameFiles), "Tmpfs": .object(mounts.tmpfs),
       "ReadonlyRootfs": .bool(host.isReadOnly), "Init": .bool(host.usesInit ?? false),
       "CapAdd": JSON(texts: host.capAdd), "CapDrop": JSON(texts: host.capDrop), "GroupAdd": JSON(texts: host.groupAdd),
       "SecurityOpt": JSON(texts: host.securityOptions), "ShmSize": .int(host.shmSize), "Ulimits": .array(ulimits),
@@ -38,30 +40,48 @@ extension RealContainerDesiredState {
     ]
   }
 
-  /// The resource limits, which `docker update` can change.
-  var limits: JSON {
+  /// Returns the resource limits, which `docker update` can change. A node may have more CPUs than the real engine,
+  /// which refuses a limit beyond its own.
+  func limits(onEngineWithCPUs cpuCount: Int64) -> JSON {
     let host = container.host.value
+    let hasAllCPUs = host.cpusetCpus.split { !$0.isNumber }.allSatisfy { Int64($0) ?? .max < cpuCount }
     return [
       "Memory": .int(host.memory), "MemorySwap": .int(host.memorySwap),
       "MemoryReservation": .int(host.memoryReservation),
-      "NanoCpus": .int(host.nanoCPUs), "CpuShares": .int(host.cpuShares), "CpuPeriod": .int(host.cpuPeriod),
-      "CpuQuota": .int(host.cpuQuota), "CpusetCpus": .string(host.cpusetCpus), "PidsLimit": .int(host.pidsLimit ?? 0),
+      "NanoCpus": .int(min(host.nanoCPUs, cpuCount * 1_000_000_000)), "CpuShares": .int(host.cpuShares),
+      "CpuPeriod": .int(host.cpuPeriod),
+      "CpuQuota": .int(host.cpuQuota), "CpusetCpus": .string(hasAllCPUs ? host.cpusetCpus : ""),
+      "PidsLimit": .int(host.pidsLimit ?? 0),
     ]
   }
 
   /// Returns the body of the request that creates the network sidecar container. The sidecar joins no real network, and
   /// exits when the lab disconnects from it.
-  func sidecarCreateBody(image: String) -> JSON {
-    let path = JSON.string(NetworkSidecarProgram.device)
+  func sidecarCreateBody(image: String, nameFiles: [JSON], on engine: RealEngineClient) -> JSON {
+    let path = JSON.string(NetworkSidecar.device)
     let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]
-    let machine: JSON = [
-      "NetworkMode": "none", "LogConfig": ["Type": "none"], "CapDrop": ["ALL"],
-      "CapAdd": ["NET_ADMIN", "NET_BIND_SERVICE"], "Devices": [device],
+    let sockets: JSON = [
+      "Type": "volume", "Source": .string(engine.socketVolumeName), "Target": .string(NetworkSidecar.socketFolder),
+      "VolumeOptions": ["Labels": engine.labels],
     ]
-    return [
-      "Image": .string(image), "Cmd": [.string(NetworkSidecarProgram.path)], "Env": [.string(SidecarImage.libraryPath)],
+    let machine: JSON = [
+      "CapAdd": ["NET_ADMIN", "NET_BIND_SERVICE"], "Devices": [device], "Mounts": .array([sockets] + nameFiles),
+    ]
+    return Self.sidecarProgramCreateBody(image: image, machine: machine).addingFields(of: [
       "Hostname": .string(container.hostname), "Domainname": .string(container.config.value.domainname),
-      "OpenStdin": true, "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": machine,
+    ])
+  }
+
+  /// Returns the body of the request that creates a container which can signal the processes of another.
+  static func signallerCreateBody(image: String, for realID: String) -> JSON {
+    sidecarProgramCreateBody(image: image, machine: ["CapAdd": ["KILL"], "PidMode": .string("container:" + realID)])
+  }
+
+  private static func sidecarProgramCreateBody(image: String, machine: JSON) -> JSON {
+    let confined: JSON = ["NetworkMode": "none", "LogConfig": ["Type": "none"], "CapDrop": ["ALL"]]
+    return [
+      "Image": .string(image), "Cmd": [.string(NetworkSidecar.programPath)], "OpenStdin": true, "StdinOnce": true,
+      "StopSignal": "SIGKILL", "HostConfig": confined.addingFields(of: machine),
     ]
   }
 }

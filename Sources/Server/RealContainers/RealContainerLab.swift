@@ -3,6 +3,7 @@ import EngineTypes
 import LabStore
 import NIOCore
 import SimBase
+import SimSockets
 import World
 
 /// What the runtime for real containers needs from the lab's server. It is used on the server's event loop only.
@@ -12,6 +13,10 @@ package protocol RealContainerLab: AnyObject {
   var epoch: VirtualTimeEpoch { get }
   /// Journals and applies an event about files at once.
   func apply(_ event: RealDockerEngineEvent)
+  /// Returns whether the peer of a real container's stream has yet to take data that the container has sent.
+  func hasUndeliveredData(on socket: SocketID, from run: RealProcessID, ofNode node: Int) -> Bool
+  /// Reads again from the clients whose data has been taken.
+  func resumeReadingFromPausedClients()
   /// Writes the lab's state to disk.
   func persist() throws
 }

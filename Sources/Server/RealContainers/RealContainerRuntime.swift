@@ -4,6 +4,7 @@ import NIOConcurrencyHelpers
 import NIOCore
 import Shell
 import SimBase
+import SimSockets
 import Workloads
 import World
 
@@ -51,9 +52,16 @@ public struct NodeStateForRealEngine: Sendable {
   private var ownContainer: OwnContainer?
   private var hasLookedForOwnContainer: Bool = false
   let sidecarImage: SidecarImage
+  private let fileSidecarImage: SidecarImage
+  private(set) lazy var packets = PacketSwitch { .zero + .nanoseconds(Int64(NIODeadline.now().uptimeNanoseconds)) }
+  /// The accepted sockets from which real containers read too slowly.
+  nonisolated let fullStreams: NIOLockedValueBox<Set<SocketID>> = NIOLockedValueBox([])
+  /// For each running container that the real engine could not pause, hang or limit, a sentence that says so.
+  package nonisolated let unappliedStates: NIOLockedValueBox<SortedMap<ContainerID, String>> = NIOLockedValueBox([:])
   private(set) lazy var images = RealImageCatalog(engine)
   private(set) lazy var files = RealFileStore(
-    engine, sidecar: FileSidecar(engine, image: sidecarImage, on: loop), lab: lab, files: initialFiles.take() ?? [:])
+    engine, sidecar: FileSidecar(engine, image: fileSidecarImage, on: loop), lab: lab, files: initialFiles.take() ?? [:]
+  )
   private var initialFiles: SortedMap<LabFileSystem, FileTree>?
   /// Why the simulation's copy of the real containers' files could not be refreshed; nil if it could.
   package nonisolated let refreshFailure: NIOLockedValueBox<String?> = NIOLockedValueBox(nil)
@@ -68,6 +76,7 @@ public struct NodeStateForRealEngine: Sendable {
   /// The image pulls in progress, keyed first by node index and then by the ID of the call that requested the pull.
   private var fetching: [Int: [Int: ImageReference]] = [:]
   private var starting = 0
+  private var knownCPUCount: Int64?
   private var hasBegun: Bool = false
   private(set) var isClosed = false
   private let inbox = AsyncStream<@RealContainerActor () -> Void>.makeStream()
@@ -92,7 +101,8 @@ public struct NodeStateForRealEngine: Sendable {
     self.openNodeSocket = openNodeSocket
     self.report = report
     binds = BindMountPolicy(engine.settings, labSockets: labSockets)
-    sidecarImage = SidecarImage(engine, build: build)
+    sidecarImage = .forNetworks(on: engine, build: build)
+    fileSidecarImage = .forFiles(on: engine, build: build)
     Task { @RealContainerActor in for await work in inbox.stream { work() } }
   }
 
@@ -157,6 +167,8 @@ public struct NodeStateForRealEngine: Sendable {
     case .sendInput(let id, let input): processes[id]?.send(input)
     case .deliverNetworkEvent(let id, let event): processes[id]?.container.sidecar?.deliver(event)
     case .offerConnection(let id, let offer): processes[id]?.container.sidecar?.router.acceptIncomingConnection(offer)
+    case .forwardPackets(let id, let flow):
+      processes[id]?.container.sidecar?.forwardPackets(of: flow, to: processes[flow.answerer]?.container.sidecar)
     case .end(let id): endProcess(id)
     case .call(let id, let call): perform(call, for: id, ofNode: node)
     case .cancelCall(let id): relays[id]?.cancel()
@@ -200,6 +212,14 @@ public struct NodeStateForRealEngine: Sendable {
     return try await start()
   }
 
+  /// Returns the number of the real engine's CPUs.
+  func cpuCount() async throws -> Int64 {
+    if let knownCPUCount { return knownCPUCount }
+    let count = try await engine.requestJSON(method: "GET", target: "/info")["NCPU"].int ?? 1
+    knownCPUCount = count
+    return count
+  }
+
   // MARK: Paths on the engine's machine
 
   /// Finds out whether swarmlab runs in a container of the real engine. Bind mounts depend on that.
@@ -236,6 +256,7 @@ public struct NodeStateForRealEngine: Sendable {
     Task { try? await withConcurrentStartLimit { try await sidecarImage.findOrCreateImageID() } }
     var lastFailure = ""
     while !isClosed {
+      packets.removeEndedFlows()
       do {
         if needsSweep { try await cleanUpStrayResources() }
       } catch {
@@ -265,7 +286,7 @@ public struct NodeStateForRealEngine: Sendable {
     }
     try await engine.remove(containers: strays)
     let volumes = Set(try await engine.listLabVolumes())
-    let strayVolumes = volumes.subtracting(volumeNames).subtracting([engine.diskVolumeName])
+    let strayVolumes = volumes.subtracting(volumeNames).subtracting([engine.diskVolumeName, engine.socketVolumeName])
     if strayVolumes.isEmpty, !volumes.contains(engine.diskVolumeName) { return }
     try await files.queue.perform { [self] in
       for name in strayVolumes {

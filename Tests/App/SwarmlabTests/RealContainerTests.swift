@@ -25,4 +25,10 @@ import Testing
     let script = Command.repository + "/Tests/Integration/contract.py"
     _ = try Command().script("python3 -B \(script) \(Command.binary) simulated socket shell ssh labfile")
   }
+
+  @Test("simulated containers meet each fault as real ones must", .enabled(if: Command.has("python3")))
+  func faultContract() throws {
+    let script = Command.repository + "/Tests/Integration/fault_contract.py"
+    _ = try Command().script("python3 -B \(script) \(Command.binary) simulated")
+  }
 }

@@ -30,7 +30,7 @@ struct RealEngineSafetyTests {
         try --mount "dst=/x,volume-opt=type=none,volume-opt=o=bind,volume-opt=device=$HOME/share/engine"
         try -v "$HOME/other:/x" | sed "s|$HOME||"
         try -v "$HOME/share/data:/x"
-        grep -o '"Source":"[^"]*' requests | sed "s|.*$HOME||"
+        grep -o '"Source":"/[^"]*' requests | sed "s|.*$HOME||"
         """)
     // The usual path of the socket gives the container its node's socket.
     #expect(

@@ -1,10 +1,10 @@
 import Crypto
-import Engine
 import EngineTypes
 import SimBase
 import Testing
 import Workloads
 
+@testable import Engine
 @testable import RealContainers
 
 /// An engine of the lab whose one container has been ordered to start; the tests play the real engine.

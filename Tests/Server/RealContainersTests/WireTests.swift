@@ -39,10 +39,35 @@ import Workloads
     #expect(end.actions == [.send(.outgoing(1), [1, 2]), .send(.outgoing(1), [3])])
   }
 
+  @Test("a container's window closes until its peer has taken what it sent") func credit() {
+    var end = opened(window: 9)
+    var number = UInt32.max
+    while end.segments.last?.window != 0, number &+ 1 < 2 << 20 {
+      let size = min(16_000, Int(end.segments.last?.window ?? .max))
+      end.receive(TCPSegment(flags: .ack, number: number, acknowledged: 1, data: [UInt8](repeating: 0, count: size)))
+      number &+= UInt32(size)
+    }
+    #expect(number &+ 1 == 1 << 20 && end.needsCredit)
+    end.renewCredit()
+    #expect(end.segments.last?.window == .max && !end.needsCredit)
+  }
+
+  @Test("a datagram reaches the simulation only once it is known to lead to a simulated program") func heldDatagram() {
+    var actions: [NetworkProgramAction] = []
+    let router = PacketRouter(toSidecar: { _ in }, order: { actions.append($0) })
+    for port: UInt8 in [1, 2] {
+      router.receive(
+        packet: IPv4Packet(kind: .udp, source: .any, target: .loopback, body: [0, port, 0, 80, 0, 9, 0, 0, 7]).bytes)
+    }
+    #expect(router.takeConnection(.outgoing(1))?.packets.count == 1)
+    router.handleNetworkEvent(.connected(.outgoing(2)))
+    #expect(actions.dropFirst(2) == [.send(.outgoing(2), [7])])
+  }
+
   @Test("a truncated packet or DNS query is ignored")
   func short() {
     var actions: [NetworkProgramAction] = []
-    let board = PacketRouter(toPlug: { _, _ in }, order: { actions.append($0) })
+    let board = PacketRouter(toSidecar: { _ in }, order: { actions.append($0) })
     let body: [UInt8] = [0, 9, 0, 80] + TCPSegment(flags: .syn, number: 0, acknowledged: 0).bytes
     let packet = IPv4Packet(kind: .tcp, source: .any, target: .loopback, body: body).bytes
     let question = [UInt8](repeating: 0, count: 28) + [2, 100, 98, 0, 0, 1, 0, 1]

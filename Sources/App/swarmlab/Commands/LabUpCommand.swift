@@ -519,6 +519,7 @@ struct LabUpCommand: ParsableCommand {
       plan.nodes.isEmpty || plan.isComposed ? machines.compactMap { $0["name"].string } : plan.nodes.map(\.name)
     CommandLineIO.printLine("Lab \(plan.name) is up: \(plan.summary(machineCount: names.count)), seed \(plan.seed).")
     if let real = plan.real { CommandLineIO.printLine("Its real containers run on \(real.host).") }
+    if let notice = plan.realEngine?.limitsNotice { CommandLineIO.printLine(notice) }
     if !isNew, let now = try? folder.readConfiguration(), now.block != plan.block {
       CommandLineIO.writeError(
         "its loopback addresses have changed, since another program has the old ones: tcp://\(plan.loopbackAddress(of: 0)):2375 "

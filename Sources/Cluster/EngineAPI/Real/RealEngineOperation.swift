@@ -8,6 +8,7 @@ struct RealEngineOperation: PendingAPIOperation {
   private enum Phase: Sendable {
     case awaitingImages
     case awaitingPreparation
+    case awaitingRequiredImages(ForwardedRequest)
     case forwarding(hasBegunResponse: Bool)
     /// The node is answering with this operation.
     case simulating(any PendingAPIOperation)
@@ -58,7 +59,7 @@ struct RealEngineOperation: PendingAPIOperation {
     switch phase {
     case .simulating(var operation): operation.releaseResources(at: now, on: &node)
     case .forwarding: node.mutateEngineWithoutEvents { $0.sendToRealDocker(.cancelCall(id)) }
-    case .awaitingImages, .awaitingPreparation: break
+    case .awaitingImages, .awaitingPreparation, .awaitingRequiredImages: break
     }
   }
 
@@ -75,7 +76,10 @@ struct RealEngineOperation: PendingAPIOperation {
   ) {
     switch (phase, reply) {
     case (.awaitingImages, _): followRoute(&context, on: &node)
-    case (.awaitingPreparation, _): simulate(&context, on: &node)
+    case (.awaitingPreparation, .bytes(let sizes)):
+      node.mutateEngineWithoutEvents { $0.recordRealLayerSizes((try? JSON.parse(sizes)) ?? .null) }
+    case (.awaitingRequiredImages(let forwarded), .end): forward(forwarded, from: &node)
+    case (.awaitingPreparation, _), (.awaitingRequiredImages, _): simulate(&context, on: &node)
     case (.forwarding, .head(let head)):
       phase = .forwarding(hasBegunResponse: true)
       context.hijackConnection(status: head.status, headers: head.headers)
@@ -94,11 +98,17 @@ struct RealEngineOperation: PendingAPIOperation {
     case .simulate(after: let preparation?):
       phase = .awaitingPreparation
       send(preparation, from: &node)
-    case .forward(let forwarded):
-      phase = .forwarding(hasBegunResponse: false)
-      send(.forward(forwarded), from: &node)
+    case .forward(let forwarded) where !forwarded.requiredImages.isEmpty:
+      phase = .awaitingRequiredImages(forwarded)
+      send(.fetchImages(forwarded.requiredImages), from: &node)
+    case .forward(let forwarded): forward(forwarded, from: &node)
     case .refuse(let error): context.respond(.errorResponse(error))
     }
+  }
+
+  private mutating func forward(_ forwarded: ForwardedRequest, from node: inout SwarmNode) {
+    phase = .forwarding(hasBegunResponse: false)
+    send(.forward(forwarded), from: &node)
   }
 
   private mutating func simulate(_ context: inout APIResponseWriter, on node: inout SwarmNode) {

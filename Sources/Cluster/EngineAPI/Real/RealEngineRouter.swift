@@ -55,6 +55,7 @@ public struct RealEngineRouter {
     case .container(let call): route(of: call)
     case .exec(let call): route(of: call)
     case .image(let call): route(of: call)
+    case .system(.diskUsage): routeMeasuring(engine.containers)
     case .system(.login(_, _, let server)): routeOfLogin(at: server)
     case .answered where isImageMakingPath: routeOfImageMaking(names: target.query.allValues(ofParameter: "t"))
     default: .simulate()
@@ -72,9 +73,12 @@ public struct RealEngineRouter {
       guard let id = try? engine.container(.typed(name)).id else { return .simulate() }
       guard engine.runsOnRealDocker(id) else { return .simulate(after: .refreshFiles(id)) }
       return .forward(ForwardedRequest(requestForLastSegment, about: .container(id), effect: .copiesFiles))
+    case .list(let options) where options.withSize: return routeMeasuring(engine.containers)
+    case .inspect(let name, withSize: true): return .simulate(after: realContainer(named: name).map { .measure([$0]) })
+    case .prune: return routeMeasuring(engine.containers.filter { !$0.state.isRunning })
     // The node keeps a real container's state and log, and passes its processes on.
     case .list, .create, .inspect, .logs, .start, .stop, .restart, .kill, .pause, .unpause, .rename, .wait, .attach,
-      .attachWebSocket, .update, .remove, .exec, .prune:
+      .attachWebSocket, .update, .remove, .exec:
       return .simulate()
     }
   }
@@ -91,6 +95,11 @@ public struct RealEngineRouter {
     }
   }
 
+  private func routeMeasuring(_ containers: [Container]) -> Route {
+    let ids = containers.filter(\.isReal).map(\.id)
+    return .simulate(after: ids.isEmpty ? nil : .measure(ids))
+  }
+
   private func realContainer(named name: String) -> ContainerID? {
     (try? engine.container(.typed(name)).id).flatMap { engine.runsOnRealDocker($0) ? $0 : nil }
   }
@@ -99,7 +108,7 @@ public struct RealEngineRouter {
 
   private func route(of call: ImageAPICall) -> Route {
     switch call {
-    case .build(let build): return staysSimulated(build) ? .simulate() : routeOfImageMaking(names: build.tags)
+    case .build(let build): return route(of: build)
     case .load: return routeOfImageMaking(names: [])
     case .importArchive(let source): return routeOfImageMaking(names: Self.names(source.repository, tag: source.tag))
     case .commit(let commit): return route(of: commit)
@@ -128,16 +137,32 @@ public struct RealEngineRouter {
     return .forward(forwarded)
   }
 
-  /// Returns whether a build in the lab starts from a simulated image, as that of a `docker:dind` machine does.
-  private func staysSimulated(_ build: ImageBuildRequest) -> Bool {
-    guard engine.config.hostsMachines || lab.client != .outside, let context = try? BuildContext(build) else {
-      return false
+  private func route(of build: ImageBuildRequest) -> Route {
+    let bases = engine.config.hostsMachines || lab.client != .outside ? baseImages(of: build) : []
+    let missing = bases.filter { (try? engine.findImage($0)) == nil }.compactMap { try? ImageReference($0) }
+    // A build in the lab may start from a simulated image, as that of a `docker:dind` machine does.
+    let hasSimulatedBase = bases.contains { (try? engine.findImage($0))?.isReal == false }
+    if hasSimulatedBase || !missing.allSatisfy(engine.fetchesFromRealDocker) { return .simulate() }
+    guard case .forward(var forwarded) = routeOfImageMaking(names: build.tags) else { return .simulate() }
+    // The real engine lacks the lab's networks, and may have one of the user's with the same name.
+    guard ["", "default", "bridge", "none", "host"].contains(build.networkMode) else {
+      let message =
+        "a real build runs outside the lab, and cannot use its network \(build.networkMode): leave out --network"
+      return .refuse(APIError(.forbidden, message))
     }
-    let stages = context.plan.steps.compactMap(\.stage)
-    return context.plan.steps.contains { step in
-      guard case .from(let base, _, _) = step.instruction.kind, !stages.contains(base) else { return false }
-      if let image = try? engine.findImage(base) { return !image.isReal }
-      return (try? ImageReference(base)).map { !engine.fetchesFromRealDocker($0) } ?? false
+    if engine.config.hostsMachines { forwarded.requiredImages = missing }
+    return .forward(forwarded)
+  }
+
+  private func baseImages(of build: ImageBuildRequest) -> [String] {
+    let steps = (try? BuildContext(build))?.plan.steps ?? []
+    let stages = steps.compactMap(\.stage)
+    return steps.compactMap { step in
+      if case .from(let base, _, _) = step.instruction.kind, base != "scratch", !stages.contains(base) {
+        base
+      } else {
+        nil
+      }
     }
   }
 

@@ -9,6 +9,19 @@ import SwarmNode
 extension World {
   /// Returns a description of the fault's effect so far, and whether it has had any effect.
   public func describeImpactSoFar(of active: ActiveFault) -> (text: String, isAny: Bool) {
+    let impact = describeSimulatedImpact(of: active)
+    if let missed = partMissedByRealContainers(of: active.fault) {
+      return ("\(impact.text), but \(missed)", impact.isAny)
+    }
+    switch active.fault {
+    case .blockPort, .rejectPort, .firewall, .narrowMTU, .lossy, .lossyLink:
+      if traffic.packetRoutes.isEmpty { return impact }
+      return ("\(impact.text), besides the packets of real containers", true)
+    default: return impact
+    }
+  }
+
+  private func describeSimulatedImpact(of active: ActiveFault) -> (text: String, isAny: Bool) {
     let hits = faultHits[active.id, default: 0] + blockedOrLostMessageCount(atTargetsOf: active.fault)
     switch active.fault {
     case .kill, .powerCut, .stop, .wipe: return ("down for \((now - active.since).seconds) s", true)

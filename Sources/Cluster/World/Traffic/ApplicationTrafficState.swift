@@ -13,7 +13,7 @@ import SwarmNode
 /// flow both ways in order, as with TCP, and blocked data is retransmitted with exponential backoff. Names, virtual IPs
 /// and published ports resolve through each node's own view of the swarm's networks, built by gossip (`Dataplane`).
 ///
-/// **Differs from Docker:** there are no packets, windows or bandwidth; a datagram arrives if its path is open.
+/// **Differs from Docker:** there are no packets, windows or bandwidth; a datagram waits for a blocked path to open.
 struct ApplicationTrafficState: Sendable {
   /// The network endpoints of all nodes' containers.
   var endpoints = EndpointTable()
@@ -39,6 +39,8 @@ struct ApplicationTrafficState: Sendable {
   var lastFlow: UInt64 = 0
   /// Maps each connection end (a program's socket or an external client) to its connection.
   var sockets = SortedMap<SimulatedConnectionEnd, SimulatedConnectionID>()
+  /// The routes that connections between two real containers have taken.
+  var packetRoutes: [PacketRoute] = []
   /// Programs that users run directly on machines.
   var hostCommands = SortedMap<RequestID, RunningHostCommand>()
   /// Engine API requests that programs inside the lab have made to their own machine.

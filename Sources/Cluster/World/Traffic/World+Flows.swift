@@ -89,6 +89,7 @@ extension World {
     switch route {
     case .reached(let listener, let path):
       guard isPathOpen(path) else { return handleBlockedSYN(id, on: path) }
+      if tryHandOverToRealContainers(id, reaching: listener, over: path) { return }
       traffic.flows.update(id) { flow in
         flow.path = path
         flow.listener = listener
@@ -242,6 +243,7 @@ extension World {
     // The IP and TCP headers take 52 bytes.
     while let cargo = waiting.first, fitsMTU(byteCount: cargo.size + 52, through: flow.path) {
       waiting.removeFirst()
+      if flow.transport == .udp, case .bytes = cargo, samplePacketLoss(on: flow.path) { continue }
       let arrival = max(now + oneWayLatency(of: flow.path), traffic.flows[existing: id][fromCaller].lastArrival)
       traffic.flows.update(id) { $0[fromCaller].lastArrival = arrival }
       traffic.scheduleDelivery(
@@ -295,11 +297,7 @@ extension World {
   mutating func retransmitSegments(on id: SimulatedConnectionID, fromClientSide fromCaller: Bool) {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
-    // Once gossip has dropped the peer node, the next packet reaches a host that does not know the connection.
-    let isForgotten = flow.path.legs.contains {
-      !traffic.gossip.isPeerConsideredAlive(by: $0.from, peer: $0.to, at: now)
-    }
-    if isForgotten || flow[fromCaller].resends > World.maxRetransmissions {
+    if hasBalancerDroppedPeer(on: flow.path) || flow[fromCaller].resends > World.maxRetransmissions {
       let end = fromCaller ? flow.caller : flow.answerer
       recordRequestOutcome(on: id, connection: flow, as: .reset)
       traffic.flows[id] = nil
@@ -307,6 +305,15 @@ extension World {
       return deliverNetworkEvent(to: end.recipient, event: .reset(end.socket), cause: 0)
     }
     sendWaitingSegments(on: id, fromClientSide: fromCaller)
+  }
+
+  /// Returns whether gossip has dropped a node behind the path's load balancer. That then forgets its connections to the
+  /// node's tasks, and answers their next packets with resets. Without a load balancer, a sender goes on waiting.
+  ///
+  /// Source: moby/moby `daemon/libnetwork/osl/namespace_linux.go` (`expire_nodest_conn`); measured, a real 28.5.2 swarm.
+  func hasBalancerDroppedPeer(on path: NetworkPath) -> Bool {
+    guard path.isBalanced || plan.engine.behavesAsInFormat1 else { return false }
+    return path.legs.contains { !traffic.gossip.isPeerConsideredAlive(by: $0.from, peer: $0.to, at: now) }
   }
 
   /// Delivers a network event to its recipient. If data arrives at a closed end of a connection, the other end is
@@ -378,7 +385,7 @@ extension World {
   /// The round-trip time to the internet.
   static let internetRoundTripTime = Duration.milliseconds(9)
   /// How long the load balancer keeps an idle TCP connection. Source: Linux `ip_vs_proto_tcp.c`.
-  private static let idleLimit: Duration = .seconds(900)
+  static let idleLimit: Duration = .seconds(900)
   /// The maximum number of retransmissions. Source: Linux `tcp_retries2`.
   private static let maxRetransmissions = 15
 }

@@ -10,6 +10,8 @@ struct RealDockerProcessTable: Sendable {
   var actions: [RealDockerEngineRequest] = []
   /// The folder of a file server that each mounted NFS or SMB volume shows.
   var shareFolders: SortedMap<String, LabPath> = [:]
+  /// The sizes of the real containers' writable layers, as they were last measured.
+  var layerSizes: SortedMap<ContainerID, UInt64> = [:]
 
   func process(of owner: ContainerProcessKey) -> RealProcessID? { owners.first { $0.value == owner }?.key }
 }
@@ -56,7 +58,7 @@ extension Engine {
       namespace: networkNamespaceOwner(of: container.id)?.id ?? container.id,
       interfaces: interfaces, hasExternalConnectivity: hasExternalConnectivity(container),
       hosts: generateHostsFile(of: container),
-      run: memory.real.process(of: .main(containerNumber)))
+      run: memory.real.process(of: .main(containerNumber)), isHung: memory.running[containerNumber]?.hungAt != nil)
   }
 
   // MARK: Actions
@@ -102,9 +104,12 @@ extension Engine {
   /// For a container that runs on the real Docker engine, returns the ID of the program that relays its
   /// traffic to and from the simulated network.
   func realContainerRelayProgramID(of containerNumber: ContainerNumber) -> NetworkProgramID? {
-    memory.real.process(of: .main(containerNumber)).flatMap { id in
-      memory.programs.first { $0.value.role == .real(id) }?.key
-    }
+    memory.real.process(of: .main(containerNumber)).flatMap(relayProgramID(ofRealProcess:))
+  }
+
+  /// Returns the program that relays the traffic of a real container's main process; nil once that has ended.
+  public func relayProgramID(ofRealProcess id: RealProcessID) -> NetworkProgramID? {
+    memory.programs.first { $0.value.role == .real(id) }?.key
   }
 
   // MARK: Reports
@@ -149,6 +154,14 @@ extension Engine {
         return
       }
       queues.networkCalls.append(.order(program, in: disk.containers[existing: number].id, order))
+    }
+  }
+
+  /// Stores the reply to `RealEngineCall.measure`.
+  public mutating func recordRealLayerSizes(_ sizes: JSON) {
+    for field in sizes.fields ?? [] {
+      guard let id = ContainerID(field.key), disk.numbers.contains(id) else { continue }
+      memory.real.layerSizes[id] = field.value.int.map { UInt64(clamping: $0) }
     }
   }
 

@@ -25,6 +25,8 @@ public enum RealDockerEngineRequest: Sendable {
   case deliverNetworkEvent(RealProcessID, NetworkProgramEvent)
   /// Asks a container on the real Docker engine to accept or refuse an incoming connection.
   case offerConnection(RealProcessID, ConnectionToRealContainer)
+  /// Passes the packets of a connection that a real container has opened on to another real container.
+  case forwardPackets(RealProcessID, RealPacketFlow)
   /// Stops tracking a process that has ended in the simulation. If its container is still running on the real Docker
   /// engine, that container is killed.
   case end(RealProcessID)
@@ -50,6 +52,28 @@ public struct ConnectionToRealContainer: Sendable {
     self.socket = socket
     self.port = port
     self.caller = caller
+  }
+}
+
+/// Where a connection between two real containers leads. The simulation sees none of its packets.
+public struct RealPacketFlow: Sendable {
+  /// The caller's socket.
+  public var socket: SocketID
+  /// The main process of the container that answers.
+  public var answerer: RealProcessID
+  /// The answering container's port.
+  public var port: UInt16
+  /// The caller's address as the answering container sees it.
+  public var source: IPv4Address
+  /// The index of the connection's route among the world's `packetPassages`.
+  public var route: Int
+
+  public init(_ socket: SocketID, to answerer: RealProcessID, port: UInt16, source: IPv4Address, route: Int) {
+    self.socket = socket
+    self.answerer = answerer
+    self.port = port
+    self.source = source
+    self.route = route
   }
 }
 
@@ -120,4 +144,6 @@ public struct RealContainerDesiredState: Sendable {
   public var hosts: String
   /// The ID of the container's current main process; nil if the container should not be running.
   public var run: RealProcessID?
+  /// Whether a `hang` fault has stopped the container's program.
+  public var isHung: Bool
 }

@@ -9,6 +9,10 @@ public enum RealEngineCall: Sendable {
   case holdImage(String)
   /// Updates the lab's copy of the real containers' files that a simulated container shows.
   case refreshFiles(ContainerID)
+  /// Replies with the sizes of these containers' writable layers, as a JSON object by their IDs.
+  case measure([ContainerID])
+  /// Finds or pulls these images, and fails if one is missing.
+  case fetchImages([ImageReference])
   /// Lets the real engine answer the request.
   case forward(ForwardedRequest)
 }
@@ -38,6 +42,8 @@ public struct ForwardedRequest: Sendable {
   public var effect: Effect
   /// The IDs of the real images that the request may use, by their names on the simulated node.
   public var imageIDsByName: SortedMap<String, String> = [:]
+  /// The images without which the node answers by itself. The laptop so builds from models while the internet is away.
+  public var requiredImages: [ImageReference] = []
 
   public init(_ request: EngineRequest, about subject: Subject, effect: Effect = .none) {
     self.request = request

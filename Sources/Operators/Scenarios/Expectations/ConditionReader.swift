@@ -14,6 +14,7 @@ struct ConditionReader {
   /// The probes that it is about, with the times at which their lost requests were sent.
   private let probes: [(interval: Duration, lossTimes: [Duration])]
   private let isOnRealEngines: Bool
+  private let hasRealContainers: Bool
   /// The leader that a new one differs from, and the time from which that counts.
   private let formerLeader: HostID?
   private let start: Duration
@@ -34,6 +35,7 @@ struct ConditionReader {
       ($0.interval, $1.map(\.time))
     }
     isOnRealEngines = plan.isReal
+    hasRealContainers = monitor.runsRealPrograms && !plan.isReal
   }
 
   var holdsNow: Bool { lapses.last?.end != history.now }
@@ -107,8 +109,21 @@ struct ConditionReader {
       let last = history.states[history.stateIndex(at: period.end - .nanoseconds(1))]
       let absent = services.first { last.services[$0].serving == 0 }
       return absent.map { "\(history.serviceNames[$0]) did not run again, so its data was not seen" }
+        ?? missedFault(before: period.end)
+    case .requestsSucceed, .fullStrength, .recovered, .updated, .count: return missedFault(before: period.end)
     default: return nil
     }
+  }
+
+  /// Names a fault that could have made the real programs fail, but did not reach them.
+  private func missedFault(before end: Duration) -> String? {
+    guard hasRealContainers else { return nil }
+    for disruption in history.disruptions where disruption.start < end {
+      // A power cut does kill them, and no condition reads the writes that it would have lost.
+      guard disruption.kind != .nodeLoss, let missed = disruption.fault?.partMissedByRealPrograms else { continue }
+      return "under `\(disruption.command)`, \(missed)"
+    }
+    return nil
   }
 
   private var shortages: [Outage] {

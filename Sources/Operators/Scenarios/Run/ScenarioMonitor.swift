@@ -61,6 +61,8 @@ final class ScenarioMonitor {
   /// For each service, the clustered data store of which it is a member; nil if there is none.
   private let stores: [ClusteredStore?]
 
+  var runsRealPrograms: Bool { backend.runsRealPrograms }
+
   init(of steady: SteadyState, application: ApplicationDescription, on backend: any ExperimentBackend, observer: HostID)
   {
     self.observer = observer

@@ -26,8 +26,10 @@ struct MadeImageFinder {
       let text = (message["stream"].string ?? "").trimmed()
       if let name = text.wholeMatch(of: /Loaded image: (\S+)/)?.1 { names.append(String(name)) }
       if let id = text.wholeMatch(of: /Loaded image ID: (\S+)/)?.1 { ids.append(String(id)) }
+      // Podman leaves the algorithm out of a commit's ID.
+      let committed = message["Id"].string.map { "sha256:" + $0.trimmingPrefix("sha256:") }
       // A quiet build prints only the ID.
-      let values = [message["aux"]["ID"].string, message["Id"].string, message["status"].string, text]
+      let values = [message["aux"]["ID"].string, committed, message["status"].string, text]
       lastID = values.compactMap(\.self).first { $0.wholeMatch(of: /sha256:[0-9a-f]{64}/) != nil } ?? lastID
     }
   }

@@ -21,6 +21,17 @@ extension RealContainerRuntime {
           log("image \(image) could not be held on the real engine: \(error)")
         }
       }
+    case .measure(let ids):
+      prepare(for: id, ofNode: node) { [self] in
+        report(node, .replied(id, .bytes(Array(await layerSizes(of: ids).text.utf8))))
+      }
+    case .fetchImages(let references):
+      Task {
+        do {
+          for reference in references { _ = try await images.fetchImage(reference, registryAuth: "") }
+          report(node, .replied(id, .end))
+        } catch { report(node, .replied(id, .failure("\(error)"))) }
+      }
     case .forward(let request):
       let client: RequestRelay.Client = { [report, loop] reply in
         report(node, .replied(id, reply))
@@ -52,6 +63,16 @@ extension RealContainerRuntime {
     for relay in relays.values { try? await relay.reportMadeImages() }
     let receivers = nodes.indices.filter { nodes[$0].isUp && nodes[$0].seesAllImages }
     if !receivers.isEmpty { try? await images.reportImages(toNodes: receivers, using: report) }
+  }
+
+  /// A container that has never started is not on the real engine, and is left out.
+  private func layerSizes(of ids: [ContainerID]) async -> JSON {
+    var sizes: [JSON.Field] = []
+    for container in ids.compactMap({ containers[$0] }) {
+      let shown = try? await engine.requestJSON(method: "GET", target: "/containers/\(container.name)/json?size=1")
+      if let bytes = shown?["SizeRw"].int { sizes.append(JSON.Field(container.id.description, .int(bytes))) }
+    }
+    return .object(sizes)
   }
 
   private func prepare(for id: RequestID, ofNode node: Int, _ work: @escaping @RealContainerActor () async -> Void) {

@@ -94,8 +94,9 @@ import SimBase
       try await transfer(request)
     case .commit(let id):
       let (_, realID, _) = try await findOrCreateContainer(id)
-      request.target += "&container=" + realID
-      request.body = Array(try Self.emptyingLabLabels(in: JSON.parse(request.body)).text.utf8)
+      // A committed image inherits its container's labels, and `down` would remove one that has the lab's.
+      let emptied = RealEngineClient.labelNames.map { JSON.Field($0, "") }
+      request.target += "&container=" + realID + RealEngineClient.queryThatSets(labels: emptied)
       try await transfer(request)
     case .container(let id): try await relay(request, toContainer: id)
     }
@@ -182,13 +183,6 @@ import SimBase
       connection.close()
     }
     while let bytes = await connection.read(), try await client(.bytes(bytes)).get() {}
-  }
-
-  /// A committed image inherits its container's labels, and `down` would remove one that has the lab's.
-  private static func emptyingLabLabels(in config: JSON) -> JSON {
-    let emptied = JSON.object(RealEngineClient.labelNames.map { JSON.Field($0, "") })
-    let others = (config.fields ?? []).filter { $0.key != "Labels" }
-    return .object(others + [JSON.Field("Labels", config["Labels"].addingFields(of: emptied))])
   }
 }
 

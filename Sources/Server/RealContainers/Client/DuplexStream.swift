@@ -2,6 +2,7 @@ import EngineTypes
 import HTTP
 import NIOCore
 import NIOPosix
+import SimBase
 
 /// A bidirectional byte stream. It reads only on demand, which applies back pressure to the peer.
 @RealContainerActor final class DuplexStream {
@@ -45,6 +46,17 @@ import NIOPosix
   }
 
   func write(_ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }
+
+  /// Writes once a delay has passed. Writes with equal delays keep their order.
+  func write(_ bytes: [UInt8], after delay: SimBase.Duration, then written: @escaping @RealContainerActor () -> Void) {
+    channel.eventLoop.scheduleTask(in: .nanoseconds(delay.nanoseconds)) { [channel] in
+      channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil)
+      Task { await written() }
+    }
+  }
+
+  /// Returns once the peer has taken all that was written, or has gone.
+  func flush() async { try? await channel.writeAndFlush(ByteBuffer()).get() }
 
   /// Closes the write side after all pending data has been sent.
   func closeWriting() {

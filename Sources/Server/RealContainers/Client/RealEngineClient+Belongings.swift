@@ -2,6 +2,7 @@ import EngineTypes
 import LabStore
 import NIOConcurrencyHelpers
 import OSSupport
+import SidecarProgram
 import SimBase
 
 /// Manages the lab's containers, volumes and images on the real engine. These resources carry the lab's labels, and
@@ -19,10 +20,18 @@ extension RealEngineClient {
 
   var labels: JSON { ["swarmlab.lab": .string(lab), RealEngineClient.ownerLabel: .string(owner)] }
 
+  /// Returns the query parameters that set labels on a new image. Podman takes only one label from each.
+  static func queryThatSets(labels: [JSON.Field]) -> String {
+    labels.map { "&changes=" + PercentEncoding.encode("LABEL \($0.key)=\($0.value.text)") }.joined()
+  }
+
   /// Returns the real engine's name for a node's container or volume.
   func resourceName(for nameInLab: String, onNode node: String) -> String {
     "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(nameInLab)"
   }
+
+  /// The volume in which the network sidecars have their sockets.
+  var socketVolumeName: String { resourceName(for: "sockets", onNode: "lab") }
 
   private var filter: String {
     let filters: JSON = ["label": JSON(texts: ["\(RealEngineClient.ownerLabel)=\(owner)"])]
@@ -62,7 +71,7 @@ extension RealEngineClient {
     }
   }
 
-  /// Checks that the engine responds and that its platform can run this program as the network sidecar.
+  /// Checks that the engine responds and that its platform can run the lab's sidecars.
   public func checkCompatibility() throws(RealEngineError) {
     guard Files.exists("/proc/self/exe") else {
       throw RealEngineError(
@@ -71,9 +80,15 @@ extension RealEngineClient {
     }
     try runBlocking {
       let version = try await requestJSON(method: "GET", target: "/version", timeoutSeconds: 20)
-      let platform = "\(version["Os"].string ?? "?")/\(version["Arch"].string ?? "?")"
-      if platform == SidecarImage.platform { return }
-      throw RealEngineError("the engine at \(settings.host) is for \(platform): name one for \(SidecarImage.platform)")
+      let architecture = version["Arch"].string ?? "?"
+      let platform = "\(version["Os"].string ?? "?")/\(architecture)"
+      guard platform == OwnExecutable.platform else {
+        throw RealEngineError(
+          "the engine at \(settings.host) is for \(platform): name one for \(OwnExecutable.platform)")
+      }
+      if SidecarProgram.executable(forArchitecture: architecture) == nil {
+        throw RealEngineError.noSidecar(forArchitecture: architecture)
+      }
     }
   }
 

@@ -9,7 +9,7 @@ import SimBase
 
 /// A lab's way to its real engine. Any thread may use it.
 final class RealEngineConnection: Sendable {
-  private typealias Session = (connector: EngineSocketConnector, version: NegotiatedAPIVersion)
+  private typealias Session = (connector: EngineSocketConnector, version: NegotiatedAPIVersion, podmanVersion: String?)
 
   private let settings: RealContainerSettings
   private let session: NIOLockedValueBox<Session?> = NIOLockedValueBox(nil)
@@ -19,7 +19,7 @@ final class RealEngineConnection: Sendable {
   init(_ settings: RealContainerSettings) {
     self.settings = settings
     // List the libraries that the sidecar needs before TLS loads others.
-    _ = SidecarImage.libraries
+    _ = OwnExecutable.libraries
   }
 
   func send(_ request: EngineRequest, timeout: Duration?) throws -> EngineResponse {
@@ -49,6 +49,9 @@ final class RealEngineConnection: Sendable {
     } catch let error as EngineUnreachableError { throw describe(error) }
   }
 
+  /// Returns nil unless the engine is Podman.
+  func podmanVersion() throws -> String? { try withSession(\.podmanVersion) }
+
   func rememberLogin(_ login: String, hiddenAs hidden: String) { clientLogins.withLockedValue { $0[hidden] = login } }
 
   /// Gives a pull a real login in place of the hidden one: the one that the client sent, or else the user's own.
@@ -77,10 +80,11 @@ final class RealEngineConnection: Sendable {
 
   private func startSession() throws -> Session {
     let connector = try settings.endpoint().makeConnector()
-    let version = NegotiatedAPIVersion(
-      pingResponse: try connector.send(NegotiatedAPIVersion.ping, timeout: .seconds(40)))
-    session.withLockedValue { $0 = (connector, version) }
-    return (connector, version)
+    let ping = try connector.send(NegotiatedAPIVersion.ping, timeout: .seconds(40))
+    let podmanVersion = ping.headers.first { $0.name.lowercased() == "libpod-api-version" }?.value
+    let new: Session = (connector, NegotiatedAPIVersion(pingResponse: ping), podmanVersion)
+    session.withLockedValue { $0 = new }
+    return new
   }
 }
 

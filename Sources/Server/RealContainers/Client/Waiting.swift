@@ -59,6 +59,15 @@ func runOnNewThread<Value: Sendable>(_ work: @escaping @Sendable () throws -> Va
 
 func sleepFor(milliseconds: Int) async { try? await Task.sleep(nanoseconds: UInt64(milliseconds) * 1_000_000) }
 
+/// Polls a condition, and returns whether it came to hold in time.
+@RealContainerActor func waitUntil(atMostMilliseconds limit: Int, _ condition: () -> Bool) async -> Bool {
+  for _ in 0..<limit / 2 {
+    if condition() { return true }
+    await sleepFor(milliseconds: 2)
+  }
+  return condition()
+}
+
 /// Returns the work's result, or throws once the time is up. The work itself goes on.
 @RealContainerActor func withTimeout<Value: Sendable>(
   milliseconds: Int, _ work: @escaping @RealContainerActor () async throws -> Value

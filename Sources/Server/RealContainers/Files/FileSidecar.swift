@@ -77,8 +77,8 @@ import SimBase
       "CapAdd": ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"],
     ]
     let body: JSON = [
-      "Image": .string(try await image.findOrCreateImageID()), "Env": [.string(SidecarImage.libraryPath)],
-      "Cmd": JSON(texts: [NetworkSidecarProgram.path, FileSidecarProgram.argument]), "OpenStdin": true,
+      "Image": .string(try await image.findOrCreateImageID()), "Env": [.string(OwnExecutable.libraryPath)],
+      "Cmd": JSON(texts: [FileSidecarProgram.path]), "OpenStdin": true,
       "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": host,
       "Labels": engine.labels.addingFields(of: ["swarmlab.node": "lab", "swarmlab.name": "files"]),
     ]
@@ -91,7 +91,7 @@ import SimBase
     if isClosed { throw RealEngineError("the lab is stopping") }
     isCreating = true
     defer { isCreating = false }
-    try await engine.requestJSON(method: "POST", target: "/containers/create?name=" + containerName, body: body)
+    try await engine.createContainer(named: containerName, body: body)
   }
 
   private func stop() async throws {

@@ -10,8 +10,8 @@ import SimBase
 /// The program that runs in a lab's file sidecar. It lists, reads and writes the lab's volumes on the real engine, as
 /// the requests on its standard input ask, and makes no decisions.
 public enum FileSidecarProgram {
-  /// The argument that makes the sidecars' executable run this program.
-  public static let argument: String = "files"
+  /// The executable path that makes swarmlab run this program.
+  public static let path: String = "/swarmlab-files"
 
   /// Answers requests until standard input is closed.
   public static func run() -> Never {

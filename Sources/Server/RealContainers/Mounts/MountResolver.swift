@@ -154,7 +154,7 @@ import SimBase
   /// Docker fills an empty volume from the image, but never a bind mount. So the folder becomes an anonymous volume.
   private mutating func addFolderAsVolume(_ path: LabPath, for mount: Mount) async throws {
     let source = try await use(path, for: mount)
-    if mount.isReadOnly || mount.isNoCopy || !mount.details.subpath.isEmpty {
+    if try await engine.isPodman() || mount.isReadOnly || mount.isNoCopy || !mount.details.subpath.isEmpty {
       return result.mounts.append(Self.bind(source, to: mount.target, isReadOnly: mount.isReadOnly))
     }
     let driver: JSON = ["Name": "local", "Options": ["type": "none", "o": "bind", "device": .string(source)]]

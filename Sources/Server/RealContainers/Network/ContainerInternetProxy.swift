@@ -56,6 +56,13 @@ import World
     return true
   }
 
+  /// Waits until the internet has taken what the container has sent on a socket. Returns false for any other socket.
+  func tryFlush(_ socket: SocketID) async -> Bool {
+    guard let connection = connections[socket] else { return false }
+    await connection?.flush()
+    return true
+  }
+
   func close() { for socket in connections.keys { _ = tryPerformIfInternetBound(.close(socket)) } }
 
   private func relayConnection(_ socket: SocketID, to target: SimSockets.SocketAddress) async {
@@ -71,9 +78,7 @@ import World
     connections[socket] = connection
     router?.handleNetworkEvent(.connected(socket))
     while let bytes = await connection.read() {
-      while connections[socket] != nil,
-        container.node.isCut || router?.unacknowledgedByteCount(of: socket) ?? 0 > 1 << 20
-      {
+      while connections[socket] != nil, container.node.isCut || router?.isFull(socket) == true {
         await sleepFor(milliseconds: 10)
       }
       router?.handleNetworkEvent(.received(socket, bytes))

@@ -4,30 +4,44 @@ import LabStore
 import SimBase
 import SimSockets
 
-/// The lab's connection to the sidecar container that relays a real container's network traffic. The sidecar runs
-/// `NetworkSidecarProgram`.
+/// The lab's side of the sidecar container that relays a real container's network traffic. The sidecar runs the
+/// `SidecarProgram`.
 @RealContainerActor final class NetworkSidecar {
   let router: PacketRouter
+  let port: SwitchPort
   let traffic: TrafficCounter = TrafficCounter()
-  private let connection: DuplexStream
+  private let runtime: RealContainerRuntime
+  private let node: Int
+  private let run: RealProcessID
+  private let connection: SidecarConnection
   private let outside: ContainerInternetProxy
-  private let lost: (String) -> Void
-  private var (streams, frames) = (StreamFrameCodec(), StreamFrameCodec())
-  private var errorOutput = ""
-  private var request = JSON.null
+  /// The frames that gave the container its present network.
+  private var configuration: [SidecarFrame] = []
   private var isClosed = false
+  private var hasEnded: Bool = false
   /// Nil until the container has started.
   private var recorder: ContainerActivityRecorder?
-  private var isReadingPorts: Bool = false
+  private var pendingPortTables: Int = 0
 
-  init(_ connection: DuplexStream, of container: RealContainer, run: RealProcessID) {
+  /// The sidecar's executable in its container.
+  nonisolated static let programPath: String = "/swarmlab-plug"
+  /// Where the sidecars of a lab have their sockets.
+  nonisolated static let socketFolder: String = "/peers"
+  nonisolated static let device: String = "/dev/net/tun"
+
+  init(_ stream: DuplexStream, of container: RealContainer, run: RealProcessID) {
+    let connection = SidecarConnection(stream)
     let outside = ContainerInternetProxy(of: container)
     self.connection = connection
     self.outside = outside
-    lost = { container.sendReportToSimulation(.failed(run, $0)) }
-    router = PacketRouter { [traffic] kind, bytes in
-      if kind == .packet { traffic.count(bytes, isReceived: true) }
-      connection.write(StreamFrameCodec.encodeFrame(streamType: kind.rawValue, payload: bytes))
+    self.run = run
+    runtime = container.runtime
+    node = container.nodeNumber
+    // The run's ID is not enough: after a kill, a sidecar with the same one may have left its socket behind.
+    let name = (0..<16).map { _ in UInt8.random(in: UInt8(ascii: "a")...UInt8(ascii: "z")) }
+    port = SwitchPort(socketName: name) { connection.send($0, after: $1) }
+    router = PacketRouter {
+      connection.send([$0])
     } order: { order in
       if !outside.tryPerformIfInternetBound(order) {
         container.sendReportToSimulation(.performedNetworkAction(run, order))
@@ -35,18 +49,31 @@ import SimSockets
     }
     outside.router = router
     router.onDial = { [weak self] in self?.recorder?.record($0) }
+    router.onCreditUsed = { [weak self] socket in Task { await self?.renewCreditOnceDelivered(on: socket) } }
+    router.onFullnessChange = { [runtime] in runtime.setStream($0, isFull: $1) }
   }
+
+  // MARK: Configuration
 
   /// Sends the container's network configuration, and waits until it has been applied.
   func configureNetwork(_ plan: RealContainerDesiredState) async throws {
     updateNetworkConfig(plan)
-    while let frames = await readFrames() {
-      guard let answer = frames.first(where: { $0.kind == SidecarFrameKind.setUp.rawValue }) else { continue }
-      if answer.bytes.isEmpty { return }
-      errorOutput = String(decoding: answer.bytes, as: UTF8.self)
-      break
+    var missingReplies = configuration.count
+    while missingReplies > 0 {
+      guard let frames = await connection.read() else { throw Self.setUpError(connection.errorOutput.trimmed()) }
+      for reply in frames where reply.kind == .configure || reply.kind == .writeFile {
+        missingReplies -= 1
+        if reply.payload[0] != 0 {
+          let subject = reply.kind == .configure ? Self.device : "its files in /etc"
+          throw Self.setUpError("\(subject): Linux error \(reply.payload[0])")
+        }
+        if reply.kind == .configure { port.hasSocket = reply.payload[1] != 0 }
+      }
     }
-    throw RealEngineError("failed to set up container networking on the real engine: \(errorOutput.trimmed())")
+  }
+
+  private static func setUpError(_ reason: String) -> RealEngineError {
+    RealEngineError("failed to set up container networking on the real engine: \(reason)")
   }
 
   /// Updates the container's addresses, hosts file and resolver to match the networks that it has in the lab.
@@ -55,36 +82,34 @@ import SimSockets
     var resolver = "nameserver 127.0.0.11\n"
     if let domains = host.dnsSearch, !domains.isEmpty { resolver += "search \(domains.joined(separator: " "))\n" }
     resolver += "options \((["ndots:0"] + (host.dnsOptions ?? [])).joined(separator: " "))\n"
-    let new: JSON = [
-      "addresses": JSON(texts: plan.interfaces.map { "\($0.address)/\($0.subnet.prefixLength)" }),
-      "leadsOut": .bool(plan.hasExternalConnectivity),
-      "files": ["/etc/hosts": .string(plan.hosts), "/etc/resolv.conf": .string(resolver)],
+    let subnets = plan.interfaces.flatMap { $0.address.octets + (~UInt32($0.subnet.count - 1)).bigEndianBytes }
+    let new = [
+      SidecarFrame(.configure, port.socketName + [plan.hasExternalConnectivity ? 1 : 0] + subnets),
+      SidecarFrame(.writeFile, Array("/etc/hosts\0\(plan.hosts)".utf8)),
+      SidecarFrame(.writeFile, Array("/etc/resolv.conf\0\(resolver)".utf8)),
     ]
-    if new == request { return }
-    request = new
+    if new == configuration { return }
+    configuration = new
     traffic.setAddresses(plan.interfaces.map(\.address))
     router.interfaces = plan.interfaces.map { ($0.address, $0.subnet) }
-    connection.write(
-      StreamFrameCodec.encodeFrame(streamType: SidecarFrameKind.setUp.rawValue, payload: Array(request.text.utf8)))
+    port.interfaces = router.interfaces
+    connection.send(new)
   }
+
+  // MARK: Forwarding
 
   /// Starts forwarding the container's packets and DNS queries.
   func startForwarding() {
     recorder = ContainerActivityRecorder()
+    runtime.packets.add(port)
     Task {
-      while let frames = await readFrames() {
-        for (kind, bytes) in frames {
-          if kind == SidecarFrameKind.packet.rawValue {
-            traffic.count(bytes, isReceived: false)
-            router.receive(packet: bytes)
-          }
-          if kind == SidecarFrameKind.name.rawValue { router.receive(dnsQuery: bytes) }
-          if kind == SidecarFrameKind.listeningPorts.rawValue { recordListeningPorts(bytes) }
-        }
-      }
+      while let frames = await connection.read() { frames.forEach(handle) }
+      hasEnded = true
+      runtime.packets.close(port)
       // Wait first: if the whole engine has gone, the container's own exit gives the better error.
       await sleepFor(milliseconds: 1_000)
-      if !isClosed { lost("its network sidecar was stopped on the real engine, so it has no network") }
+      if isClosed { return }
+      runtime.report(node, .failed(run, "its network sidecar was stopped on the real engine, so it has no network"))
     }
     Task {
       while !isClosed {
@@ -94,37 +119,61 @@ import SimSockets
     }
   }
 
+  private func handle(_ frame: SidecarFrame) {
+    switch frame.kind {
+    case .packet: if !runtime.packets.tryForward(frame.payload, from: port) { router.receive(packet: frame.payload) }
+    case .dnsMessage: router.receive(dnsQuery: frame.payload)
+    case .expiredGrants: runtime.packets.recordExpiredGrants(frame)
+    case .withdraw: port.pendingWithdrawals -= 1
+    case .counters: traffic.record(frame)
+    case .readFile:
+      pendingPortTables -= 1
+      recorder?.record(
+        listeningPorts: ListeningPortReader.ports(inTable: String(decoding: frame.payload, as: UTF8.self)))
+    case .configure, .writeFile, .translatedPacket, .grant, .signalProcesses: break
+    }
+  }
+
   /// Delivers an event from the simulated network to the container.
   func deliver(_ event: NetworkProgramEvent) {
     if !outside.tryResolveWithRealDNS(event) { router.handleNetworkEvent(event) }
   }
 
+  /// Moves a connection that the container has opened to the packet switch. `answerer` is nil if it has just ended.
+  func forwardPackets(of flow: RealPacketFlow, to answerer: NetworkSidecar?) {
+    guard let answerer else { return router.handleNetworkEvent(.failed(flow.socket, .refused)) }
+    guard let (key, packets) = router.takeConnection(flow.socket) else { return }
+    runtime.packets.open(flow, from: port, key: key, to: answerer.port, packets: packets)
+  }
+
+  private func renewCreditOnceDelivered(on socket: SocketID) async {
+    if await !outside.tryFlush(socket) {
+      while router.isOpen(socket),
+        (try? await runtime.lab.run { [node, run] in $0.hasUndeliveredData(on: socket, from: run, ofNode: node) })
+          == true
+      {
+        await sleepFor(milliseconds: 10)
+      }
+    }
+    router.renewCredit(of: socket)
+  }
+
   /// Returns the container's activity so far, and has its ports read again for the next call.
   func collectActivity() -> RealContainerActivity? {
-    if recorder != nil, !isReadingPorts, !isClosed {
-      isReadingPorts = true
-      connection.write(StreamFrameCodec.encodeFrame(streamType: SidecarFrameKind.listeningPorts.rawValue, payload: []))
+    if recorder != nil, pendingPortTables == 0, !isClosed {
+      pendingPortTables = ListeningPortReader.tablePaths.count
+      connection.send(ListeningPortReader.tablePaths.map { SidecarFrame(.readFile, Array($0.utf8) + [0]) })
     }
     return recorder?.collect()
   }
 
-  private func recordListeningPorts(_ reply: [UInt8]) {
-    isReadingPorts = false
-    recorder?.record(listeningPorts: (0..<reply.count / 2).map { reply.uint16(at: 2 * $0) })
-  }
-
-  func close() {
+  /// Ends the sidecar, after it has passed on the last packets of its container.
+  func close() async {
     isClosed = true
+    connection.closeInput()
+    if recorder != nil { _ = await waitUntil(atMostMilliseconds: 1_000) { hasEnded } }
     connection.close()
     outside.close()
-  }
-
-  private func readFrames() async -> [(kind: UInt8, bytes: [UInt8])]? {
-    guard let bytes = await connection.read() else { return nil }
-    var output: [UInt8] = []
-    for (stream, piece) in streams.decode(bytes) {
-      if stream == 1 { output += piece } else { errorOutput = String(decoding: piece, as: UTF8.self) }
-    }
-    return frames.decode(output)
+    router.removeAllConnections()
   }
 }

@@ -1,6 +1,7 @@
 import SimSockets
 
-/// The peer of one TCP connection of a real container. It converts between TCP segments and simulated byte streams.
+/// The peer of a real container's TCP connection to anything but another real container. It converts between TCP
+/// segments and simulated byte streams.
 ///
 /// The link to the container preserves order and drops packets only when a queue is full. So only in-order segments are
 /// accepted, and all unacknowledged data is resent after a tick without progress. Delay and loss are
@@ -32,11 +33,17 @@ struct TCPEndpoint {
   private var (isFinishing, hasFinished, hasHeardFinish) = (false, false, false)
   private var hasMoved = true
 
-  /// The maximum bytes buffered for the container before the connection is reset. The simulation has no flow control.
+  /// How many more bytes the container may send before its peer must have taken the earlier ones.
+  private var credit: Int = fullCredit
+
+  private static let fullCredit: Int = 1 << 20
+  /// The maximum bytes buffered for the container before the connection is reset. Only a simulated program can reach it,
+  /// since no other sender goes on while the container is behind.
   private static let bufferLimit = 256 << 20
 
   var isOver: Bool { phase == .over }
   var backlog: Int { waiting.count }
+  var needsCredit: Bool { credit < Self.fullCredit / 2 }
 
   /// Creates the endpoint that answers a SYN sent by the container. If `syn` is nil, the endpoint instead opens a new
   /// connection to the container.
@@ -93,6 +100,12 @@ struct TCPEndpoint {
     sendBufferedData(upTo: window)
   }
 
+  mutating func renewCredit() {
+    let wasWindowNarrowed = credit < UInt16.max
+    credit = Self.fullCredit
+    if wasWindowNarrowed, phase == .open { enqueueSegment(flags: .ack) }
+  }
+
   mutating func retransmitIfStalled() {
     defer { hasMoved = false }
     if hasMoved { return }
@@ -120,6 +133,7 @@ struct TCPEndpoint {
     guard known <= segment.data.count else { return enqueueSegment(flags: .ack) }
     if known < segment.data.count { actions.append(.send(socket, Array(segment.data[known...]))) }
     expected &+= UInt32(segment.data.count - known)
+    credit -= segment.data.count - known
     if segment.flags.contains(.fin) {
       expected = expected &+ 1
       hasHeardFinish = true
@@ -142,7 +156,9 @@ struct TCPEndpoint {
 
   private mutating func enqueueSegment(flags: TCPSegment.Flags, sequenceNumber: UInt32? = nil, data: [UInt8] = []) {
     segments.append(
-      TCPSegment(flags: flags, number: sequenceNumber ?? first &+ UInt32(sent), acknowledged: expected, data: data))
+      TCPSegment(
+        flags: flags, number: sequenceNumber ?? first &+ UInt32(sent), acknowledged: expected,
+        window: UInt16(clamping: credit), data: data))
   }
 
   private mutating func endConnection(reportingToSimulation action: NetworkProgramAction) {

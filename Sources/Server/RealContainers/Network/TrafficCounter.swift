@@ -2,7 +2,7 @@ import EngineTypes
 import NIOConcurrencyHelpers
 import SimBase
 
-/// Counts the IP packets of a real container's interfaces, for `docker stats`. Any thread may use it.
+/// Keeps a sidecar's counts of the IP packets of its container's interfaces, for `docker stats`. Any thread may use it.
 final class TrafficCounter: Sendable {
   private struct Interface {
     let address: UInt32
@@ -18,15 +18,13 @@ final class TrafficCounter: Sendable {
     }
   }
 
-  /// Source: RFC 791. The source address is at byte 12, and the destination at byte 16.
-  func count(_ packet: [UInt8], isReceived: Bool) {
-    guard packet.count >= 20 else { return }
-    let own = packet.uint32(at: isReceived ? 16 : 12)
+  func record(_ counters: SidecarFrame) {
     interfaces.withLockedValue { all in
-      guard let index = all.firstIndex(where: { $0.address == own }) else { return }
-      let old = isReceived ? all[index].received : all[index].sent
-      let new = (packets: old.packets + 1, bytes: old.bytes + Int64(packet.count))
-      if isReceived { all[index].received = new } else { all[index].sent = new }
+      for record in counters.records(ofSize: 36) {
+        guard let index = all.firstIndex(where: { $0.address == record.uint32(at: 0) }) else { continue }
+        let counts = (0..<4).map { Int64(clamping: record.littleEndianUInt64(at: 4 + 8 * $0)) }
+        (all[index].received, all[index].sent) = ((counts[0], counts[1]), (counts[2], counts[3]))
+      }
     }
   }
 

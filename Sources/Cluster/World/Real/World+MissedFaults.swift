@@ -1,0 +1,29 @@
+import Engine
+
+extension Fault {
+  /// The part of this fault that does not reach real programs, as a clause; nil if all of it does.
+  public var partMissedByRealPrograms: String? {
+    switch self {
+    case .skew: "real programs keep the right time"
+    case .fullDisk, .fullRaftLog: "real programs can still write"
+    case .powerCut: "real programs keep the writes that they had not synced"
+    default: nil
+    }
+  }
+}
+
+extension World {
+  /// Returns the part of a fault that misses this lab's real containers; nil if there is none.
+  func partMissedByRealContainers(of fault: Fault) -> String? {
+    plan.engine.real == nil ? nil : fault.partMissedByRealPrograms
+  }
+
+  /// The active faults that miss real containers in part.
+  package var missedFaultGaps: [UnsimulatedFeature] {
+    faults.active.compactMap { active in
+      partMissedByRealContainers(of: active.fault).map {
+        UnsimulatedFeature(FaultParser.commandText(for: active.fault, in: self), $0)
+      }
+    }
+  }
+}

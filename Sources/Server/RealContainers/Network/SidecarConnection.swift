@@ -1,0 +1,42 @@
+import SimBase
+
+/// The standard input and output of a container that runs the network sidecar's program.
+@RealContainerActor final class SidecarConnection {
+  private let stream: DuplexStream
+  private var (outputs, frames) = (StreamFrameCodec(), StreamFrameCodec())
+  /// The size of the frames that wait for their delay to pass.
+  private var delayedBytes: Int = 0
+  private(set) var errorOutput: String = ""
+
+  /// Like a router's queue, that of a slow link drops what exceeds it.
+  private static let delayedByteLimit: Int = 32 << 20
+
+  init(_ stream: DuplexStream) { self.stream = stream }
+
+  func send(_ sent: [SidecarFrame], after delay: Duration = .zero) {
+    let bytes = sent.reduce(into: []) {
+      $0 += StreamFrameCodec.encodeFrame(streamType: $1.kind.rawValue, payload: $1.payload)
+    }
+    if delay == .zero { return stream.write(bytes) }
+    if delayedBytes > Self.delayedByteLimit { return }
+    delayedBytes += bytes.count
+    stream.write(bytes, after: delay) { self.delayedBytes -= bytes.count }
+  }
+
+  /// Returns the next frames, or nil once the sidecar has ended.
+  func read() async -> [SidecarFrame]? {
+    guard let bytes = await stream.read() else { return nil }
+    var output: [UInt8] = []
+    for (number, piece) in outputs.decode(bytes) {
+      if number == 1 { output += piece } else { errorOutput = String(decoding: piece, as: UTF8.self) }
+    }
+    return frames.decode(output).compactMap { frame in
+      SidecarFrame.Kind(rawValue: frame.kind).map { SidecarFrame($0, frame.bytes) }
+    }
+  }
+
+  /// Makes the sidecar end, once it has passed on the container's last packets.
+  func closeInput() { stream.closeWriting() }
+
+  func close() { stream.close() }
+}

@@ -1,0 +1,49 @@
+import SimBase
+
+/// A message between the lab and a network sidecar, in the framing of `StreamFrameCodec`.
+///
+/// Addresses and ports are in network byte order. Other numbers are little-endian, as both architectures are.
+struct SidecarFrame: Equatable {
+  /// The order is that of `FrameKind` in the sidecar's `sidecar.h`.
+  enum Kind: UInt8 {
+    /// An IP packet from or for the container.
+    case packet
+    /// A DNS message, preceded by the DNS client's address as a `sockaddr_in`.
+    case dnsMessage
+    /// From the lab: the sidecar's socket name, a byte that asks for a default route, and each address with its mask.
+    /// The reply has an error number, and a byte that says whether other sidecars can reach that socket.
+    case configure
+    /// From the lab: a path and a zero. The reply has the first 4,096 bytes of that file.
+    case readFile
+    /// From the lab: a path, a zero and the file's contents. The reply has an error number.
+    case writeFile
+    /// A packet for the container, preceded by the addresses and ports that it is to get.
+    case translatedPacket
+    /// Lets the sidecar send one direction of a flow straight to another sidecar. It has a number of eight bytes, the
+    /// protocol, the packets' addresses and ports before and after translation, and the other sidecar's socket name.
+    case grant
+    /// Ends all grants. The sidecar reports them as expired, and then replies with an empty frame.
+    case withdraw
+    /// From the sidecar: the number of each grant that has ended, and a byte with the FIN and RST flags that it passed.
+    case expiredGrants
+    /// From the sidecar: each address, with the packets and bytes that it has received and sent, in eight bytes each.
+    case counters
+    /// From the lab: a signal for all descendants of the first process. The reply is empty.
+    case signalProcesses
+  }
+
+  var kind: Kind
+  var payload: [UInt8]
+
+  static let dnsClientAddressSize: Int = 16
+
+  init(_ kind: Kind, _ payload: [UInt8] = []) {
+    self.kind = kind
+    self.payload = payload
+  }
+
+  /// The payload, cut into records of one size.
+  func records(ofSize size: Int) -> [[UInt8]] {
+    (0..<payload.count / size).map { Array(payload[($0 * size)...].prefix(size)) }
+  }
+}

@@ -1,0 +1,8 @@
+/// The executable of a real container's network sidecar. The plugin `CompileSidecar` compiles it from the folder `C`.
+public enum SidecarProgram {
+  /// Returns the executable for an engine's architecture, as Docker names that; nil if this build has none.
+  public static func executable(forArchitecture architecture: String) -> [UInt8]? {
+    let bytes = ["amd64": amd64Program, "arm64": arm64Program][architecture] ?? []
+    return bytes.isEmpty ? nil : bytes
+  }
+}
