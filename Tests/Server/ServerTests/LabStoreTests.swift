@@ -52,19 +52,20 @@ import Testing
 
   @Test("a change keeps its record for an hour, in which it may be undone, and is then compacted")
   func undoPeriod() throws {
-    let lab = try TestLab(managers: 1, isReal: true)
-    func recordCount(after time: String) throws -> Int {
+    let lab = try TestLab(managers: 1, realClock: true, isReal: true)
+    func sizeOfWholeState(after time: String) throws -> Int {
       _ = try lab.control("POST", "/clock/advance", ["for": .string(time)])
-      return try StateFile.read(lab.folder.disksPath, bodies: BlobStore(lab.folder.blobsPath)).changes.count
+      let records = try StateFile.read(lab.folder.disksPath, bodies: BlobStore(lab.folder.blobsPath)).changes
+      return records[0].reduce(0) { $0 + $1.count }
     }
-    _ = try recordCount(after: "2h")
+    let before = try sizeOfWholeState(after: "1s")
     let config: JSON = ["Name": "large", "Data": .string(String(repeating: "YWJj", count: 20_000))]
     let request = EngineRequest(
       "POST", "/configs/create", headers: [HTTPHeader("Content-Type", "application/json")],
       body: Array(config.text.utf8))
     #expect(try lab.client().send(request).status == 201)
-    #expect(try recordCount(after: "50m") > 1)
-    #expect(try recordCount(after: "20m") == 1)
+    #expect(try sizeOfWholeState(after: "50m") == before)
+    #expect(try sizeOfWholeState(after: "20m") > before + 60_000)
   }
 
   @Test("a limit on changes compacts a state that has not doubled")
