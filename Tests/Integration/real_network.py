@@ -55,6 +55,20 @@ def open_connection_meets_a_fault(lab):
     eventually(lambda: server(lab, "cat /lines") == "before\nduring")
 
 
+def datagrams_are_lost_on_a_blocked_path(lab):
+    def arrived():
+        return server(lab, "awk '/^Udp: [0-9]/ { print $3 }' /proc/net/snmp")
+
+    address = client(lab, "nslookup -type=a tasks.web | awk '/^Address: 10/ { print $2 }'")
+    lab.check("chaos", "block", "manager1", "worker1")
+    client(lab, f"timeout 1 tftp -g -r file {address} 514")
+    lab.check("chaos", "heal", "all")
+    client(lab, "sleep 3")
+    expect(arrived(), "0")
+    client(lab, f"timeout 1 tftp -g -r file {address} 514")
+    assert int(arrived()) > 0
+
+
 def send_until_blocked(connection, limit):
     """Returns how many bytes a connection has taken when it has been full for two seconds."""
     connection.settimeout(2)
@@ -118,7 +132,8 @@ def main():
             "--constraint", "node.role==worker", "-p", "8080:80", "-p", "9001:901", "busybox", "sh", "-c", SERVER)
         eventually(lambda: "10." in client(lab, "wget -qO- web/cgi-bin/who 2>/dev/null"))
         checks = [
-            addresses, payload_stays_out_of_the_lab, open_connection_meets_a_fault, slow_container_makes_a_client_wait,
+            addresses, payload_stays_out_of_the_lab, open_connection_meets_a_fault,
+            datagrams_are_lost_on_a_blocked_path, slow_container_makes_a_client_wait,
             slow_client_makes_a_container_wait, dead_peer]
         run_checks(checks, lab)
 

@@ -88,8 +88,10 @@ extension World {
     if traffic.recorder != nil { followConnectionAttempt(id) }
     switch route {
     case .reached(let listener, let path):
-      guard isPathOpen(path) else { return handleBlockedSYN(id, on: path) }
-      if tryHandOverToRealContainers(id, reaching: listener, over: path) { return }
+      let isOpen = isPathOpen(path)
+      // A real container's datagrams do not wait for a blocked path: they are lost on it.
+      if isOpen || flow.transport == .udp, tryHandOverToRealContainers(id, reaching: listener, over: path) { return }
+      guard isOpen else { return handleBlockedSYN(id, on: path) }
       traffic.flows.update(id) { flow in
         flow.path = path
         flow.listener = listener
