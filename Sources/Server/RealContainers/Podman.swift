@@ -17,6 +17,16 @@ extension RealEngineClient {
     return "That engine is Podman \(version). These do not work on it: \(limits.joined(separator: ", "))."
   }
 
+  /// Podman cleans up after a container's exit in the background, and so would end a run that begins meanwhile.
+  func waitForCleanUp(ofContainer id: String) async throws {
+    guard try await isPodman() else { return }
+    for _ in 0..<100 {
+      let status = try await requestJSON(method: "GET", target: "/containers/\(id)/json")["State"]["Status"]
+      if status != "stopped", status != "stopping" { return }
+      await sleepFor(milliseconds: 50)
+    }
+  }
+
   /// Creates a container, and returns its ID. Podman ignores a mount's labels and options, so it gets the volumes first.
   @discardableResult
   func createContainer(named name: String, body: JSON) async throws -> String {

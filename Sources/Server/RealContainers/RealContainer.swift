@@ -216,7 +216,11 @@ import SimBase
   private func findOrCreateSidecar(nameFiles: [JSON]) async throws -> String {
     let image = try await runtime.sidecarImage.findOrCreateImageID()
     if let found = try await findContainer(named: name + "-plug"), let id = found["Id"].string {
-      if found["Image"].string != image { try await runtime.sidecarImage.update(containerWithID: id) }
+      // Podman may leave the algorithm out of an image's ID.
+      if found["Image"].string?.suffix(64) != image.suffix(64) {
+        try await runtime.sidecarImage.update(containerWithID: id)
+      }
+      try await engine.waitForCleanUp(ofContainer: id)
       return id
     }
     let body = plan.sidecarCreateBody(image: image, nameFiles: nameFiles, on: engine)
