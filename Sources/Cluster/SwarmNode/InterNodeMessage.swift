@@ -9,7 +9,7 @@ import SwarmModel
 /// Calls and replies are `indirect` because they are ten times as large as Raft messages, which are far more frequent.
 public enum InterNodeMessage: Sendable {
   /// A Raft message between managers.
-  case raft(RaftMessage<ManagerLogEntry>)
+  case raft(RaftMessage<ManagerLogEntry>, sentAt: Instant)
   /// The reply to a Raft message from a removed member, which must then stop permanently.
   case removedFromRaft
   /// The transport's receipt of a Raft message. It is sent only while a slow disk holds back Raft's own answer.
@@ -24,7 +24,7 @@ public enum InterNodeMessage: Sendable {
   /// Returns when the sender gives the message up. swarmkit cancels each send after 2 s, which matters only for votes: Raft
   /// repeats its other messages every second.
   func expiry(sentAt now: Instant) -> Instant {
-    guard case .raft(let message) = self else { return .distantFuture }
+    guard case .raft(let message, _) = self else { return .distantFuture }
     return switch message.kind {
     case .vote, .voteReply: now + Manager.sendTimeout
     default: .distantFuture

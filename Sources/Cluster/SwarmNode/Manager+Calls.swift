@@ -59,7 +59,9 @@ extension Manager {
   ) {
     if isRemoved { return }
     switch nodeMessage {
-    case .raft(let message): receiveRaftMessage(message, on: connection, at: now, rng: &rng, into: &out)
+    case .raft(let message, let sentAt):
+      recordAnswer(from: message.from, travelTime: now - sentAt)
+      receiveRaftMessage(message, on: connection, at: now, rng: &rng, into: &out)
     case .raftReceipt: if let id = peerConnections[connection] { peers.update(id) { $0.markAnswered() } }
     case .removedFromRaft: leaveRaft(into: &out)
     case .call(let number, let call, var caller):

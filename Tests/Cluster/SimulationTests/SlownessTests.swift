@@ -33,6 +33,24 @@ import World
     #expect(result.seconds == seconds && result.error.isEmpty && lab.leader == HostID(0), "\(result)")
   }
 
+  @Test(
+    "a follower is unreachable while a round trip takes more than two seconds",
+    arguments: [(250, 0), (750, 0), (950, 0), (1_100, 20), (1_500, 20)])
+  func slowFollower(oneWayMilliseconds: Int, unreachableSamples: Int) throws {
+    var lab = try swarm(with: "slow manager2 \(oneWayMilliseconds)ms")
+    func isUnreachable() throws -> Bool {
+      lab.advance(by: .seconds(3))
+      let node = try lab.sendJSONRequest("GET", "/nodes/manager2", at: HostID(0)).json
+      #expect(node["Status"]["State"] == "ready" && lab.leader == HostID(0))
+      return node["ManagerStatus"]["Reachability"] == "unreachable"
+    }
+    lab.advance(by: .seconds(5))
+    let count = try (1...20).count { _ in try isUnreachable() }
+    _ = try lab.injectFault(["heal", "all"])
+    let staysUnreachable = try isUnreachable()
+    #expect(count == unreachableSamples && !staysUnreachable)
+  }
+
   @Test("a leader with a stalled disk leads until it has something to write") func stalledLeader() throws {
     var lab = try swarm(with: "slow-disk leader 25s")
     lab.advance(by: .minutes(1))

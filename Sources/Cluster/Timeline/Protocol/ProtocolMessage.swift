@@ -12,7 +12,7 @@ struct ProtocolMessage: Sendable {
     /// Classifies a message; nil if the feed does not report such messages.
     init?(_ message: InterNodeMessage) {
       switch message {
-      case .raft(let raft):
+      case .raft(let raft, _):
         switch raft.kind {
         case .heartbeat: self = .heartbeat
         case .heartbeatReply: self = .heartbeatReply
