@@ -47,6 +47,17 @@ class Failures(Stage):
         expect(self.page.locator("#services")).not_to_contain_text("answered")
         self.assertIn("inputs replayed", self.lab.verb("replay"))
 
+    def test_a_fault_between_services_is_drawn_between_their_tasks(self):
+        self.lab.verb("clock", "resume")
+        self.docker("service", "create", "--detach", "--name", "db", "redis")
+        self.lab.verb("chaos", "block", "web", "db")
+        self.advance("30s")
+        expect(self.page.locator("#service-faults path")).to_have_count(6)
+        expect(self.page.locator("#services p.bad")).to_have_text(["⚠ block web db"] * 2)
+        expect(self.page.locator("#networks")).not_to_contain_text("Cut by")
+        self.click("Heal all")
+        expect(self.page.locator("#service-faults path")).to_have_count(0)
+
     def test_events_are_shown_in_korean_with_their_arguments(self):
         self.click("한국어")
         self.shows("#why", re.compile("web 서비스가 생성됩니다: .*태스크 \\d+개"))

@@ -5,6 +5,7 @@ The ways are socket, shell, ssh, labfile and terminal. The last needs the packag
 
 import contextlib
 import difflib
+import itertools
 import shlex
 import sys
 import time
@@ -12,6 +13,16 @@ from pathlib import Path
 
 from dockerd import Dockerd, isolate
 from lab_commands import LabCommands
+
+LESSON_SECTION = """
+## Step {}
+
+```console
+$ eval "$(ssh manager1 cat /root/laptop.sh)" >/dev/null 2>&1
+[root@manager1 ~]# sh /root/steps.sh >/root/output 2>&1
+```
+"""
+next_sections = itertools.count(2)
 
 
 def read_contract(way):
@@ -43,27 +54,38 @@ def through_ssh(lab, script):
     return lab.run("shell", "--only-nodes", "-c", "ssh manager1 " + shlex.quote(script)).stdout
 
 
-def through_labfile(lab, script):
+def through_labfile(lab, script, laptop_script="true"):
+    """A lab follows one lesson, so each of its sections runs the scripts that it then finds on the node."""
+    workers = lab.shell("docker node ls").count("worker")
+    sections = "".join(LESSON_SECTION.format(number) for number in range(1, 100))
+    Path(lab.folder, "steps.lab.md").write_text(f"# Steps\nnodes: {{managers: 1, workers: {workers}}}\n{sections}")
     lab.shell("cat >/root/steps.sh", text=script)
-    Path(lab.folder, "steps.lab.md").write_text(
-        "# Steps\nnodes: {managers: 1, workers: 0}\n\n## All\n\n"
-        "```console\n[root@manager1 ~]# sh /root/steps.sh >/root/output 2>&1\n```\n")
-    lab.check("lab", "goto", "steps.lab.md", "end")
-    return lab.shell("cat /root/output")
+    lab.shell("cat >/root/laptop.sh", text=laptop_script)
+    lab.check("lab", "goto", "steps.lab.md", str(next(next_sections)))
+    return lab.shell("cat /root/output; rm /root/output")
+
+
+def in_terminal(lab, command, place):
+    from classroom import Student
+
+    with contextlib.closing(Student(lab.check("dashboard"))) as page:
+        return page.run(command, place)
 
 
 def through_terminal(lab, script):
-    from classroom import Student
-
     lab.shell("cat >/root/steps.sh", text=script)
-    with contextlib.closing(Student(lab.check("dashboard"))) as page:
-        return page.run("sh /root/steps.sh", "manager1")
+    return in_terminal(lab, "sh /root/steps.sh", "manager1")
+
+
+WAYS = {
+    "socket": through_socket, "shell": through_shell, "ssh": through_ssh, "labfile": through_labfile,
+    "terminal": through_terminal}
 
 
 def check(lab, way):
     script, expected = read_contract(way)
     began = time.monotonic()
-    found = globals()["through_" + way](lab, script).splitlines()
+    found = WAYS[way](lab, script).splitlines()
     difference = list(difflib.unified_diff(expected, found, "expected", way, lineterm=""))
     print("\n".join(difference) or f"{way}: agrees, {time.monotonic() - began:.0f} s", flush=True)
     return not difference

@@ -1,22 +1,28 @@
-"""fault_contract.py BINARY simulated|real: a fault does the same to both kinds of container, or names what it misses.
+"""fault_contract.py BINARY simulated|real [WAY...]: a fault does the same to both kinds of container, or says so.
 
-A client on manager1 asks a service on worker1 for a page.
+A client on manager1 asks a service on worker1 for a page. The outages take the ways in of contract.py in turn. A lab
+file and the terminal inject their fault too, while a node has no `swarmlab` for that.
 """
 
 import contextlib
+import itertools
 import re
+import shlex
 import sys
 
+from contract import WAYS, in_terminal, through_labfile
 from dockerd import Dockerd, isolate
 from lab_commands import LabCommands, eventually, expect, expect_within, run_checks
 
 PAGE_BYTES = 2000
 # The server is a child of the main process, as the workers of most servers are.
 SERVER = f"mkdir /www; head -c {PAGE_BYTES} /dev/zero >/www/index.html; httpd -f -p 80 -h /www; echo ended"
+IN_CLIENT = "docker exec $(docker ps -qf name=client) "
 # Each of these keeps the page from the client until its remedy.
 OUTAGES = [
     ("cut worker1", "heal worker1"),
     ("block manager1 worker1", "unblock manager1 worker1"),
+    ("block client page", "unblock client page"),
     ("block-one-way manager1 worker1", "heal all"),
     ("partition manager1 | worker1", "heal all"),
     ("block-port worker1 4789/udp", "unblock-port worker1 4789/udp"),
@@ -24,6 +30,7 @@ OUTAGES = [
     ("mtu worker1 1000", "heal all"),
     ("lossy worker1 99%", "heal all"),
     ("lossy-link manager1 worker1 99%", "heal all"),
+    ("lossy-link client page 99%", "heal page"),
     ("freeze worker1", "thaw worker1"),
     ("hang page.1", "heal all"),
     ("kill worker1", "restart worker1"),
@@ -38,12 +45,17 @@ class FaultLab(LabCommands):
     is_real = False
     tried = set()
 
-    def chaos(self, line):
+    def chaos(self, line, way="shell"):
         self.tried.add(line.split()[0])
+        command = "swarmlab chaos " + shlex.join(line.split())
+        if way == "labfile":
+            return through_labfile(self, "true", laptop_script=command)
+        if way == "terminal":
+            return in_terminal(self, command, "laptop")
         return self.check("chaos", *line.split())
 
-    def has_page(self):
-        return self.shell("docker exec client timeout 1 wget -qO- page 2>/dev/null | wc -c") == str(PAGE_BYTES)
+    def has_page(self, way="shell"):
+        return int(WAYS[way](self, IN_CLIENT + "timeout 1 wget -qO- page 2>/dev/null | wc -c")) == PAGE_BYTES
 
     def task(self):
         return self.shell("docker ps -q -f name=page -f health=healthy", on="worker1")
@@ -53,21 +65,24 @@ class FaultLab(LabCommands):
 
 
 def outages(lab):
-    for fault, remedy in OUTAGES:
-        lab.chaos(fault)
+    ways = sys.argv[3:] or ["shell"]
+    for way in ways:
+        eventually(lambda own=way: lab.has_page(own))
+    for (fault, remedy), way in zip(OUTAGES, itertools.cycle(ways)):
+        lab.chaos(fault, way)
         if fault.startswith("stop"):
             eventually(lambda: lab.run("exec", "worker1", "true").returncode)
-        assert not lab.has_page(), f"the page passes `{fault}`"
-        lab.chaos(remedy)
+        assert not lab.has_page(way), f"the page passes `{fault}`, through the {way}"
+        lab.chaos(remedy, way)
         lab.wait_for_page()
 
 
 def delays(lab):
-    for fault in ["slow worker1 250ms", "slow-link manager1 worker1 250ms"]:
+    for fault in ["slow worker1 250ms", "slow-link manager1 worker1 250ms", "slow-link client page 250ms"]:
         lab.chaos(fault)
         # The handshake and the request each take a round trip.
         assert not lab.has_page(), f"the page is not delayed by `{fault}`"
-        expect(lab.shell("docker exec client wget -qO- page | wc -c"), str(PAGE_BYTES))
+        expect(lab.shell(IN_CLIENT + "wget -qO- page | wc -c"), str(PAGE_BYTES))
         lab.chaos("heal all")
     lab.chaos("slow-disk manager1 1s")
     lab.wait_for_page()
@@ -95,13 +110,13 @@ def registries(lab):
 
 def partial_faults(lab):
     """These reach a simulated program. For a real one, the command and `status` say that they do not."""
-    tomorrow = int(lab.shell("docker exec client date +%s")) + 86400
+    tomorrow = int(lab.shell(IN_CLIENT + "date +%s")) + 86400
     probes = [
         ("skew manager1 48h", f"[ $(date +%s) -lt {tomorrow} ]"),
         ("fill-disk manager1", "echo more >/file"), ("fill-raft manager1", "echo more >/file")]
     for fault, script in probes:
         said = lab.chaos(fault)
-        is_missed = lab.run("exec", "manager1", "docker", "exec", "client", "sh", "-c", script).returncode == 0
+        is_missed = lab.run("exec", "manager1", "sh", "-c", f"{IN_CLIENT} sh -c '{script}'").returncode == 0
         named = ["real programs" in text for text in [said, lab.check("status"), lab.check("chaos", "ls")]]
         expect([is_missed, *named], [lab.is_real] * 4)
         lab.chaos("heal all")
@@ -128,8 +143,11 @@ def main():
         lab = stack.enter_context(FaultLab(sys.argv[1], "--workers", "1", "--seed", "1", *options))
         if not lab.is_real:
             lab.check("clock", "speed", "10")
-        lab.shell("docker network create -d overlay --attachable net")
-        lab.shell("docker run -d --name client --network net --stop-signal KILL busybox sleep 9999")
+        lab.shell("docker network create -d overlay net")
+        lab.shell(
+            "docker service create -d --name client --network net --constraint node.role==manager "
+            "--stop-signal KILL busybox sleep 9999")
+        eventually(lambda: lab.shell("docker ps -qf name=client"))
         lab.shell(
             "docker service create -d --name page --network net --constraint node.role==worker --restart-delay 0s "
             f"--stop-signal KILL --health-cmd true --health-interval 1s --health-retries 1 busybox sh -c '{SERVER}'")

@@ -155,6 +155,8 @@ final class RealSwarmFaultInjector {
       for name in transport.map({ [$0.name] }) ?? ["tcp", "udp"] {
         all += try faultCommands(on: host, extraPlaceholders: ["port": String(port), "protocol": name])
       }
+    case .betweenServices:
+      throw backend.recordSkippedCommand("only a lab can put a fault between two services", changesCluster: true)
     case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault, .firewall: break
     }
     return all

@@ -22,6 +22,7 @@ package struct Diagnosis {
     examineNodes()
     examineGossip()
     examineSubnets()
+    for link in evidence.poorServiceLinks { examineQuality(of: link) }
     for service in evidence.services { examineReferences(of: service) }
     examineProxies()
     // A service that names one without tasks comes later, so that it finds the other's cause.
@@ -87,12 +88,16 @@ extension Finding {
     withEffects.contains { $0.cause.subject.service == service && $0.isAboutTasks }
   }
 
+  /// Whether it is about the link between two services, and not that between nodes.
+  package var isAboutServiceLink: Bool { cause.kind == .poorLink && cause.subject.nodes.isEmpty }
+
   /// Whether it keeps tasks from running, and not only requests from being answered.
   package var isAboutTasks: Bool {
     let traffic: [Cause.Kind] = [
       .wrongPort, .noSharedNetwork, .unknownName, .proxyRoute, .idleConnections, .requestsFail, .hangUnnoticed,
       .portClosed, .gossipBroken, .smallMTU, .updateRolledBack, .emptyVolume,
     ]
+    if isAboutServiceLink { return false }
     return ownSeverity >= .risk && !traffic.contains(cause.kind)
   }
 }

@@ -13,7 +13,7 @@ struct InjectedFaults {
 
   init(in world: World) { self.world = world }
 
-  /// Describes the faults on some nodes and those of registries. Without nodes, it describes all.
+  /// Describes the faults on some nodes and those of registries and services. Without nodes, it describes all.
   func descriptions(on nodes: [String]?) -> [String] {
     faults.filter { $0.fault.hosts.isEmpty || nodes?.overlaps($0.fault.hosts.map(world.name)) ?? true }
       .map { "`\(FaultParser.commandText(for: $0.fault, in: world))` (\($0.id))" }
@@ -34,7 +34,10 @@ struct InjectedFaults {
       }
     let nodes = finding.cause.subject.nodes
     let matching = faults.filter { active in
-      verbs.contains { $0 == active.fault.verb }
+      if let link = active.fault.serviceLink {
+        return finding.isAboutServiceLink && link.services.allSatisfy(finding.services.contains)
+      }
+      return verbs.contains { $0 == active.fault.verb }
         && (active.fault.hosts.isEmpty || nodes.overlaps(active.fault.hosts.map(world.name)))
     }
     if matching.isEmpty { return nil }

@@ -129,6 +129,10 @@ final class LabExaminer {
       IdleConnection(clientContainerID: $0.client.description, serverContainerID: $0.server.description)
     }
     guard world.mayHinderTraffic else { return }
+    evidence.poorServiceLinks = world.impairedServiceLinks.map { services, link in
+      PoorServiceLink(
+        between: services, addedLatency: link.addedLatency, lossPercent: link.isBlocked ? 100 : link.lossPercent)
+    }
     let hosts = world.existingMachines
     let reachable = hosts.filter { world.isPoweredOn($0) && world.hasLink($0) }
     let ports: [ObservedMachine.Port] = [

@@ -132,6 +132,7 @@ extension RealDockerEngineEvent {
     case .changedFiles(let fileSystem, let changes):
       hasher.mixEnumCase("changedFiles")
       hasher.mix(fileSystem.archived() + changes.archived())
+    case .droppedPacket(let route, let byteCount): hasher.mixEnumCase("droppedPacket \(route) \(byteCount)")
     }
   }
 }

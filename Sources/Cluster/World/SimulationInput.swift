@@ -35,7 +35,7 @@ public enum SimulationInput: Sendable {
   var host: HostID? {
     switch self {
     case .request(_, let node, _): node
-    case .real(let node, let report): report.isAboutStorage ? nil : node
+    case .real(let node, let report): report.isForWholeLab ? nil : node
     case .bytes, .closeWriting, .hangUp, .connect, .run, .fault, .daemon, .files: nil
     }
   }

@@ -233,6 +233,9 @@ static const EmbeddedFile dashboard[] = {
 {"request.js", (Text){
 #embed "../../Server/Dashboard/Files/request.js"
 , 0}},
+{"service-faults.js", (Text){
+#embed "../../Server/Dashboard/Files/service-faults.js"
+, 0}},
 {"services.js", (Text){
 #embed "../../Server/Dashboard/Files/services.js"
 , 0}},

@@ -103,6 +103,7 @@ import World
       replies.map { .replied(request, $0) } + [
         .built(Self.image, name: "app:1"), .refreshedFiles(ContainerID()), .tookOver(Self.site),
         .tookOver(LabPath("/nas", in: .outsideServers)), .changedFiles(volume, changes),
+        .droppedPacket(route: 2, byteCount: 1_400),
       ]
     #expect(
       events.map { JournaledRealEngineEvent(archived: JournaledRealEngineEvent($0).archived())?.report } == events)

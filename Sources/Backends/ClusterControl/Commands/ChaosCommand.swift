@@ -31,6 +31,7 @@ package struct ChaosCommand: ParsableCommand {
       managers, workers, all, label:zone=a, node-of(web.2), one(X), random(2,X),
       random(30%,X), majority(X), minority(X). Commas join several of these.
       TASKS is web.2, web, one(web) or random(2,web).
+      block, unblock, slow-link and lossy-link also take two services: web db.
       With --for DURATION, a fault heals by itself after that much virtual time.
       """
     return (["Faults:"] + rows.map { $0.0.padded(to: width + 2) + $0.1 } + [targets]).joined(separator: "\n")

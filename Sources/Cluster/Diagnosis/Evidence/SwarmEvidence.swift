@@ -31,6 +31,7 @@ package struct SwarmEvidence {
   /// How many listening tasks got no request, because there are too many.
   package var untestedTaskCount: Int = 0
   package var idleConnections: [IdleConnection] = []
+  package var poorServiceLinks: [PoorServiceLink] = []
   /// The token with which a worker joins. It is never read from a real swarm.
   package var joinToken: String?
   /// Failures and log lines before this time are ignored, as they are after a remedy.
@@ -108,6 +109,19 @@ package struct IdleConnection {
   package init(clientContainerID: String, serverContainerID: String) {
     self.clientContainerID = clientContainerID
     self.serverContainerID = serverContainerID
+  }
+}
+
+/// Two services between whose tasks pings are lost or delayed, although the nodes' links are sound.
+package struct PoorServiceLink {
+  let services: [String]
+  let addedLatency: Duration
+  let lossPercent: Int
+
+  package init(between services: [String], addedLatency: Duration, lossPercent: Int) {
+    self.services = services
+    self.addedLatency = addedLatency
+    self.lossPercent = lossPercent
   }
 }
 

@@ -50,6 +50,24 @@ extension Diagnosis {
     }
   }
 
+  mutating func examineQuality(of link: PoorServiceLink) {
+    let services = link.services.compactMap(evidence.service(named:))
+    guard services.count == 2, services[0].networkIDs.overlaps(services[1].networkIDs),
+      let (text, isBad) = Self.defects(latency: link.addedLatency, lossPercent: link.lossPercent)
+    else { return }
+    let pings = services[0].runningTasks.prefix(1).map { task in
+      Finding.Quote.docker(
+        "run", "--rm", "--quiet", "--network", "container:" + task.shortContainerID, "busybox", "ping", "-q", "-c",
+        "20",
+        "tasks." + services[1].name, on: task.node)
+    }
+    let finding = Finding(
+      .poorLink, of: .service(services[0].name), isBad ? .risk : .note,
+      "The link between the services \(link.services.listed) \(text).", quotes: pings,
+      remedies: [.advice("Remove what filters or shapes the traffic between their tasks.")])
+    add(finding.affecting(services: [services[1].name]))
+  }
+
   mutating func examineDiskSpeed(of machine: ObservedMachine) {
     guard machine.writeDelay >= .milliseconds(50), machine.isManager else { return }
     var text = "The disk of the manager \(machine.name) takes \(machine.writeDelay) for each Raft write."

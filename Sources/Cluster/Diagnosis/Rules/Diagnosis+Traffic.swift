@@ -124,7 +124,9 @@ extension Diagnosis {
         .forceUpdate(service.name).advising(
           "Replace the tasks, and add a health check so that Swarm does it next time.")
       ])
-    add(finding)
+    // A program that waits for another service is silent in all its tasks.
+    let mayBeWaiting = silent.count == service.runningTasks.count
+    add(finding) { mayBeWaiting && $0.isAboutServiceLink && $0.blocksRequests && $0.ownServices.contains(service.name) }
   }
 
   /// Files the network errors that a running program logs about another service.

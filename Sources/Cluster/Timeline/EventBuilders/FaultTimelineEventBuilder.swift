@@ -58,6 +58,12 @@ struct FaultTimelineEventBuilder {
       EventMessage(.linkSlowed, hostnames(of: some), hostnames(of: others), "\(delay)")
     case .lossyLink(let some, let others, let percent):
       EventMessage(.linkLossy, hostnames(of: some), hostnames(of: others), "\(percent)%")
+    case .betweenServices(let link):
+      switch link.effect {
+      case .block: EventMessage(.blocked, link.services)
+      case .delay(let delay): EventMessage(.linkSlowed, [link.first], [link.second], "\(delay)")
+      case .loss(let percent): EventMessage(.linkLossy, [link.first], [link.second], "\(percent)%")
+      }
     case .slowDisk(_, let delay): EventMessage(.diskSlowed, node, "\(delay)")
     case .restart, .thaw, .heal, .unblock, .unblockPort, .healFault: preconditionFailure("\(fault) does not last")
     }

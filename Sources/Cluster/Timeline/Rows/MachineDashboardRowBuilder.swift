@@ -96,7 +96,8 @@ struct MachineDashboardRowBuilder {
           "words": .of(FaultParser.commandText(for: active.fault, in: world)),
           "sides": .array(sides.map { .of($0.map(world.name)) }),
         ]
-        return (active.id.description, row)
+        guard let link = active.fault.serviceLink else { return (active.id.description, row) }
+        return (active.id.description, .object((row.fields ?? []) + [JSON.Field("services", .of(link.services))]))
       })
   }
 }

@@ -12,7 +12,9 @@ extension Fault: Archivable {
     case kill = 1
     case powerCut, restart, freeze, thaw, cut, heal, block, unblock, partition, blockPort, unblockPort, slow, lossy,
       wipe, healFault, stop, blockOneWay, rejectPort, narrowMTU, fullDisk, skew, task, registry, firewall, slowLink,
-      lossyLink, slowDisk, fullRaftLog
+      lossyLink, slowDisk, fullRaftLog, blockedServices, slowServices, lossyServices
+
+    var isBetweenServices: Bool { [.blockedServices, .slowServices, .lossyServices].contains(self) }
   }
 
   private var kind: Kind {
@@ -46,11 +48,17 @@ extension Fault: Archivable {
     case .task: .task
     case .registry: .registry
     case .firewall: .firewall
+    case .betweenServices(let link):
+      switch link.effect {
+      case .block: .blockedServices
+      case .delay: .slowServices
+      case .loss: .lossyServices
+      }
     }
   }
 
   /// Encodes or decodes the fault. The encoding consists of the fault's kind, two lists of nodes and one number. The
-  /// number is a port, percentage, duration or fault ID. Task and registry faults also store a list of strings.
+  /// number is a port, percentage, duration or fault ID. Faults of tasks, services and registries also store strings.
   public mutating func archive(_ a: inout Archive) {
     var kind = kind
     var (some, others) = linkSides ?? (hosts, [])
@@ -71,13 +79,17 @@ extension Fault: Archivable {
     case .registry(let name, let failure): texts = [failure.rawValue, name]
     case .firewall(_, let tool): amount = tool == .ufw ? 0 : tool == .firewalld ? 1 : 2
     case .healFault(let id): amount = Int64(id.number)
+    case .betweenServices(let link):
+      texts = link.services
+      if case .delay(let delay) = link.effect { amount = delay.nanoseconds }
+      if case .loss(let percent) = link.effect { amount = Int64(percent) }
     default: break
     }
     a.field(&kind)
     a.archiveArray(&some, blank: HostID(0)) { $0.field(&$1.number) }
     a.archiveArray(&others, blank: HostID(0)) { $0.field(&$1.number) }
     a.field(&amount)
-    if kind == .task || kind == .registry { a.field(&texts) }
+    if kind == .task || kind == .registry || kind.isBetweenServices { a.field(&texts) }
     if !a.isReading { return }
     guard let fault = Fault(kind, some, others, amount, texts) else { return a.markCorrupt() }
     self = fault
@@ -86,7 +98,7 @@ extension Fault: Archivable {
   private init?(_ kind: Kind, _ some: [HostID], _ others: [HostID], _ amount: Int64, _ texts: [String]) {
     let first = some.first ?? HostID(0)
     let second = some.last ?? HostID(0)
-    if some.isEmpty && kind != .healFault && kind != .registry { return nil }
+    if some.isEmpty && kind != .healFault && kind != .registry && !kind.isBetweenServices { return nil }
     switch kind {
     case .kill: self = .kill(first)
     case .powerCut: self = .powerCut(first)
@@ -129,6 +141,15 @@ extension Fault: Archivable {
     case .registry:
       guard texts.count == 2, let failure = RegistryFailure(rawValue: texts[0]) else { return nil }
       self = .registry(texts[1], failure)
+    case .blockedServices, .slowServices, .lossyServices:
+      guard texts.count == 2 else { return nil }
+      let effect: ServiceLinkFault.Effect =
+        switch kind {
+        case .slowServices: .delay(.nanoseconds(amount))
+        case .lossyServices: .loss(percent: Int(amount))
+        default: .block
+        }
+      self = .betweenServices(ServiceLinkFault(first: texts[0], second: texts[1], effect: effect))
     case .healFault: self = .healFault(FaultID(number: UInt32(truncatingIfNeeded: amount)))
     }
   }

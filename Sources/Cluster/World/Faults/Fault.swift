@@ -44,6 +44,7 @@ public enum Fault: Sendable, Equatable {
   case slowLink([HostID], [HostID], Duration)
   /// This percentage of the messages between the two groups of nodes is lost and retransmitted later.
   case lossyLink([HostID], [HostID], percent: Int)
+  case betweenServices(ServiceLinkFault)
   /// Each write of the manager's Raft log takes this much longer.
   case slowDisk(HostID, Duration)
   /// The node dies, and comes back as a machine with an empty disk.
@@ -82,7 +83,7 @@ public enum Fault: Sendable, Equatable {
     case .block(let a, let b), .blockOneWay(let a, let b), .unblock(let a, let b): [a, b]
     case .partition(let some, let others), .slowLink(let some, let others, _), .lossyLink(let some, let others, _):
       some + others
-    case .registry, .healFault: []
+    case .registry, .betweenServices, .healFault: []
     }
   }
 
@@ -93,6 +94,9 @@ public enum Fault: Sendable, Equatable {
     default: nil
     }
   }
+
+  /// Nil unless the fault lies between two services.
+  public var serviceLink: ServiceLinkFault? { if case .betweenServices(let link) = self { link } else { nil } }
 
   /// The node that this fault keeps down; nil if it keeps no node down.
   public var downedHost: HostID? {

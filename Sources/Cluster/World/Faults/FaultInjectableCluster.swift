@@ -24,6 +24,7 @@ public protocol FaultInjectableCluster {
   func role(of host: HostID) -> SwarmRole?
   /// Returns the node labels and engine labels of a node, as `key=value`.
   func labels(of host: HostID) -> [String]
+  func hasService(named name: String) -> Bool
   /// Returns a service's tasks that are running and desired to run; nil if there is no such service. Throws if the
   /// swarm's state is unavailable.
   func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [FaultInjectableTask]?
@@ -31,6 +32,7 @@ public protocol FaultInjectableCluster {
 
 extension FaultInjectableCluster {
   public func names(of host: HostID) -> [String] { [hostname(of: host)] }
+  public func hasService(named name: String) -> Bool { (try? runningTasks(ofService: name)) != nil }
 }
 
 public enum SwarmRole: UInt8, Sendable {
@@ -91,6 +93,11 @@ extension World: FaultInjectableCluster {
     let managers = (leaders + hosts).lazy.compactMap { self[$0].store }
     let node = id.flatMap { id in managers.compactMap { $0.nodes[id] }.first }
     return self[host].engine.config.daemon.labels + (node?.value.spec.annotations.labels.map { "\($0)=\($1)" } ?? [])
+  }
+
+  /// Services go on running without a leader, so any manager is asked.
+  public func hasService(named name: String) -> Bool {
+    hosts.contains { self[$0].store?.service(named: name)?.value.spec.value.annotations.name == name }
   }
 
   public func runningTasks(ofService name: String) throws(FaultParser.ParseError) -> [FaultInjectableTask]? {

@@ -7,9 +7,10 @@ extension FaultParser {
   private static let longestWriteDelay: Duration = .minutes(2)
 
   /// `slow` and `lossy` with two sides, written as for `partition`, are `slow-link` and `lossy-link`.
-  static func parseImpairment(_ verb: FaultVerb, arguments: [String], resolver targets: inout FaultTargetResolver)
-    throws(ParseError) -> [Fault]
-  {
+  static func parseImpairment(
+    _ verb: FaultVerb, arguments: [String], in world: any FaultInjectableCluster,
+    resolver targets: inout FaultTargetResolver
+  ) throws(ParseError) -> [Fault] {
     guard let amount = arguments.last, arguments.count >= 2 else { throw usageError(for: verb) }
     let nodes = Array(arguments.dropLast())
     let isBetweenSets = verb == .slowLink || verb == .lossyLink || nodes.contains("|")
@@ -19,6 +20,7 @@ extension FaultParser {
       if delay > .hours(1) {
         throw ParseError(reason: "a link delays by 1h at most; `block` stops all traffic", isUsage: true)
       }
+      if let fault = try parseServiceLink(nodes, effect: .delay(delay), in: world) { return [fault] }
       let (some, others) = try parseSides(nodes, of: .slowLink, resolver: &targets)
       return [.slowLink(some, others, delay)]
     }
@@ -28,6 +30,7 @@ extension FaultParser {
     if !isBetweenSets {
       return try resolveNodes(nodes, verb: verb.word, resolver: &targets).map { .lossy($0, percent: percent) }
     }
+    if let fault = try parseServiceLink(nodes, effect: .loss(percent: percent), in: world) { return [fault] }
     let (some, others) = try parseSides(nodes, of: .lossyLink, resolver: &targets)
     return [.lossyLink(some, others, percent: percent)]
   }

@@ -47,6 +47,7 @@ extension FaultParser {
     case .task(_, _, _, let name), .registry(let name, _): arguments = name
     case .slowLink(let some, let others, let delay): arguments = "\(list(some)) \(list(others)) \(delay)"
     case .lossyLink(let some, let others, let percent): arguments = "\(list(some)) \(list(others)) \(percent)%"
+    case .betweenServices(let link): arguments = argumentText(for: link, in: world)
     case .healFault(let id): arguments = id.description
     case .firewall(let host, let tool): return "\(tool.rawValue) on \(formatHostnames([host]))"
     }

@@ -99,14 +99,18 @@ public enum FaultParser {
     case .thaw: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.thaw)
     case .wipe: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.wipe)
     case .slow, .lossy, .slowLink, .lossyLink:
-      return try parseImpairment(verb, arguments: arguments, resolver: &targets)
+      return try parseImpairment(verb, arguments: arguments, in: world, resolver: &targets)
     case .slowDisk: return try parseSlowDisk(arguments: arguments, in: world, resolver: &targets)
     case .cut: return try resolveNodes(arguments, verb: typedVerb, resolver: &targets).map(Fault.cut)
     case .block:
+      if let fault = try parseServiceLink(arguments, effect: .block, in: world) { return [fault] }
       return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .block($0.0, $0.1) }
     case .blockOneWay:
       return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .blockOneWay($0.0, $0.1) }
     case .unblock:
+      if let fault = try parseServiceLink(arguments, effect: .block, in: world) {
+        return world.activeFaults.filter { $0.fault == fault }.map { .healFault($0.id) }
+      }
       return try parseNodePairs(for: verb, arguments: arguments, resolver: &targets).map { .unblock($0.0, $0.1) }
     case .partition:
       let sides =
@@ -184,7 +188,7 @@ public enum FaultParser {
     return faults
   }
 
-  /// Returns the remedies for `chaos heal`, whose arguments are fault IDs, nodes, tasks, registries or `all`.
+  /// Returns the remedies for `chaos heal`, whose arguments are fault IDs, nodes, tasks, services, registries or `all`.
   private static func parseHealCommand(
     arguments: [String], in world: any FaultInjectableCluster, resolver targets: inout FaultTargetResolver
   ) throws(ParseError) -> [Fault] {
@@ -200,6 +204,7 @@ public enum FaultParser {
         switch active.fault {
         case .task(_, _, _, let name): name == word || name.hasPrefix(word + ".")
         case .registry(let name, _): name == word
+        case .betweenServices(let link): serviceName(in: word, in: world).map(link.services.contains) ?? false
         default: false
         }
       }

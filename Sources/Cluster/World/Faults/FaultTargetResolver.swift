@@ -34,6 +34,11 @@ struct FaultTargetResolver {
   /// A node of this cluster, for a message's example.
   var exampleNode: String { cluster.machines.last.map { cluster.hostname(of: $0) } ?? "node1" }
 
+  /// Returns whether a word selects nodes otherwise than by a plain name.
+  static func isSelector(_ word: String) -> Bool {
+    ["all", "leader", "followers", "managers", "workers"].contains(word) || word.contains { "*,(:".contains($0) }
+  }
+
   /// Returns the nodes that a selector matches, in node order. Throws if it matches none.
   mutating func resolveHosts(_ selector: String) throws(FaultParser.ParseError) -> [HostID] {
     // `heal leader` after `cut leader` targets the node that was cut, even if another node leads now.

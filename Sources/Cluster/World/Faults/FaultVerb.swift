@@ -150,6 +150,7 @@ extension Fault {
     case .lossy: .lossy
     case .slowLink: .slowLink
     case .lossyLink: .lossyLink
+    case .betweenServices(let link): link.verb
     case .slowDisk: .slowDisk
     case .narrowMTU: .mtu
     case .fullDisk: .fillDisk

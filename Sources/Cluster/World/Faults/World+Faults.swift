@@ -13,12 +13,7 @@ extension World {
     if let missed = partMissedByRealContainers(of: active.fault) {
       return ("\(impact.text), but \(missed)", impact.isAny)
     }
-    switch active.fault {
-    case .blockPort, .rejectPort, .firewall, .narrowMTU, .lossy, .lossyLink:
-      if traffic.packetRoutes.isEmpty { return impact }
-      return ("\(impact.text), besides the packets of real containers", true)
-    default: return impact
-    }
+    return impact
   }
 
   private func describeSimulatedImpact(of active: ActiveFault) -> (text: String, isAny: Bool) {
@@ -32,6 +27,12 @@ extension World {
     case .slowDisk: return ("\(hits) Raft writes were delayed", hits > 0)
     case .slow(_, let delay), .slowLink(_, _, let delay): return ("all takes \(delay) longer each way", true)
     case .lossy, .lossyLink: return ("\(hits) messages were lost and sent again", hits > 0)
+    case .betweenServices(let link):
+      return switch link.effect {
+      case .block: ("\(hits) messages were held up", hits > 0)
+      case .delay(let delay): ("all takes \(delay) longer each way", true)
+      case .loss: ("\(hits) messages were lost and sent again", hits > 0)
+      }
     case .narrowMTU: return ("\(hits) packets were too large", hits > 0)
     case .registry: return ("\(hits) requests were refused", hits > 0)
     case .fullDisk, .fullRaftLog: return ("nothing can be written", true)
@@ -94,7 +95,7 @@ extension World {
       if fault.isPersistent { addActiveFault(timedFault) }
       changeEngine(of: host) { $0.injectFault(fault, into: container, at: $1, into: &$2) }
     case .cut, .block, .blockOneWay, .partition, .blockPort, .rejectPort, .slow, .lossy, .narrowMTU, .fullDisk, .skew,
-      .registry, .firewall, .slowLink, .lossyLink, .slowDisk, .fullRaftLog:
+      .registry, .firewall, .slowLink, .lossyLink, .slowDisk, .fullRaftLog, .betweenServices:
       if !faults.contains(timedFault.fault) { addActiveFault(timedFault) }
     case .heal, .unblock, .unblockPort, .healFault: break
     }
@@ -190,6 +191,7 @@ extension World {
     case .slow(let host, _), .lossy(let host, _): applyLatencyAndLossFaults(to: host)
     case .slowLink, .lossyLink: network.impairedRoutes = faults.active.compactMap { ImpairedRoute($0.fault) }
     case .fullDisk(let host), .fullRaftLog(let host), .skew(let host, _): applyMachineFaults(to: host)
+    case .betweenServices: updateServicesOfConnections()
     case .firewall(let host, _): applyActiveFirewallRules(on: host)
     default: break
     }

@@ -41,7 +41,11 @@ extension World {
         route.append(RequestHop(step: step, place: RequestPlace(host: host), network: record.network))
       case .containerPort(let host, let id, let port):
         let network = route.last { $0.network != nil }?.network
-        route.append(RequestHop(step: .containerPort(port), place: place(of: .container(host, id)), network: network))
+        var hop = RequestHop(step: .containerPort(port), place: place(of: .container(host, id)), network: network)
+        let ends = NetworkPath(callingService: start.place.service, answeringService: hop.place.service)
+        hop.faults = serviceFaults(on: ends).filter { $0.fault.verb == .block }
+        if !hop.faults.isEmpty { hop.failure = .blocked(port: port, .tcp) }
+        route.append(hop)
       case .deadEnd(let failure): end(&route[route.count - 1], with: failure, source: source)
       }
     }
@@ -111,20 +115,17 @@ extension World {
   /// Returns the faults that keep an open connection from carrying its answer in time.
   func faultsSilencing(_ flow: SimulatedConnection) -> [ActiveFault] {
     let path = flow.path
-    let crossed = (path.legs + [path.entrance].compactMap(\.self)).flatMap { [$0.from, $0.to] }
+    let crossed = path.crossedHosts
     let hasStuckData = !flow.outbound.waiting.isEmpty || !flow.inbound.waiting.isEmpty
     let slowing = faults.active.filter { active in
       switch active.fault {
       case .task(.hang, _, let container, _): container == flow.listener?.container
       case .freeze(let host): host == flow.listener?.host
       case .narrowMTU(let host, _): hasStuckData && crossed.contains(host)
-      case .slow(let host, _), .lossy(let host, _): crossed.contains(host)
-      case .slowLink(let some, let others, _), .lossyLink(let some, let others, _):
-        path.legs.contains { Fault.partition(some, others).blocksTraffic(between: $0.from, and: $0.to) }
       default: active.fault.downedHost.map { $0 == flow.listener?.host } ?? false
       }
     }
-    return slowing + faults(on: crossed) { !$0.isPathOpen(path) }
+    return (slowing + faultsImpairing(path)).sorted { $0.id < $1.id } + faults(on: crossed) { !$0.isPathOpen(path) }
   }
 
   /// Returns the faults that close the gossip port between two nodes, or keep one of them from joining the gossip.

@@ -87,6 +87,7 @@ extension World {
   func isInstant(_ path: NetworkPath) -> Bool {
     guard traffic.exchange != nil else { return false }
     if faults.active.isEmpty { return true }
+    if !serviceLinkQuality(of: path).isHealthy { return false }
     func isUnimpaired(_ host: HostID) -> Bool {
       network.addedLatency(at: host) == .zero && network.lossPercent(at: host) == 0
     }

@@ -74,7 +74,7 @@ extension World {
   }
 
   private var hasImpairedLink: Bool {
-    !network.impairedRoutes.isEmpty
+    faults.active.contains { $0.fault.verb == .slowLink || $0.fault.verb == .lossyLink }
       || faults.active.flatMap(\.fault.hosts).contains {
         network.addedLatency(at: $0) > .zero || network.lossPercent(at: $0) > 0
       }

@@ -63,6 +63,15 @@ extension World {
     return true
   }
 
+  /// Counts a dropped packet as an effect of the faults on its route.
+  mutating func countDroppedPacket(onRoute index: Int, byteCount: Int) {
+    guard traffic.packetRoutes.indices.contains(index) else { return }
+    let path = traffic.packetRoutes[index].path
+    // These two count what they stop.
+    guard isPathOpen(path), fitsMTU(byteCount: byteCount, through: path) else { return }
+    for active in faultsImpairing(path) { faultHits[active.id, default: 0] += 1 }
+  }
+
   private func passage(of route: PacketRoute) -> PacketPassage {
     var passage = PacketPassage()
     if route.path.isBalanced { passage.idleLimit = World.idleLimit }
@@ -70,7 +79,10 @@ extension World {
     passage.resetsCaller = hasBalancerDroppedPeer(on: route.path)
     // The containers of a node without power are killed, and the last packets of their kernels must not get out.
     let hasPower = ![route.caller, route.answerer].contains { faults.contains(.powerCut($0)) }
-    passage.isOpen = hasPower && !passage.resetsCaller && blockedLink(on: route.path) == nil
+    let services = serviceLinkQuality(of: route.path)
+    passage.isOpen = hasPower && !passage.resetsCaller && !services.isBlocked && blockedLink(on: route.path) == nil
+    passage.delay = services.addedLatency
+    passage.loss = Double(services.lossPercent) / 100
     for leg in route.path.legs {
       passage.delay += network.addedLatency(between: leg.from, and: leg.to)
       passage.loss += (1 - passage.loss) * network.lossRate(between: leg.from, and: leg.to)

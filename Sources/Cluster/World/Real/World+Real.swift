@@ -27,6 +27,7 @@ extension World {
     switch report {
     case .tookOver(let path): return recordTakeover(of: path)
     case .changedFiles(let fileSystem, let changes): return applyRealChanges(changes, to: fileSystem)
+    case .droppedPacket(let route, let byteCount): return countDroppedPacket(onRoute: route, byteCount: byteCount)
     case .built(_, let name) where !name.isEmpty && !realRecords.unpushedImages.contains(name):
       realRecords.unpushedImages.append(name)
     default: break
@@ -43,14 +44,17 @@ extension World {
 
   /// Returns what a node would forward to the real engine for a request from outside; nil if it would answer itself.
   public func forwardedRequest(for request: EngineRequest, to host: HostID) -> ForwardedRequest? {
-    if host == laptop, !hasLaptop {
-      var copy = self
-      copy.createClientMachine()
-      return copy.forwardedRequest(for: request, to: host)
-    }
+    if host == laptop, !hasLaptop { return withLaptop.forwardedRequest(for: request, to: host) }
     let engine = self[host].engine
     let call = EngineRouter.route(request, serving: engine.config.daemon.apiVersions).call
     return RealEngineRouter(request, call: call, on: engine, in: realLabFacts(for: host)).forwardedRequest
+  }
+
+  /// The world as the laptop's first request will find it, since that request creates the laptop.
+  package var withLaptop: World {
+    var copy = self
+    if !hasLaptop { copy.createClientMachine() }
+    return copy
   }
 
   /// Brings a node's knowledge of the lab up to date, before it handles a request.

@@ -41,6 +41,8 @@ struct ApplicationTrafficState: Sendable {
   var sockets = SortedMap<SimulatedConnectionEnd, SimulatedConnectionID>()
   /// The routes that connections between two real containers have taken.
   var packetRoutes: [PacketRoute] = []
+  /// Whether a fault between two services is active.
+  var hasServiceFaults: Bool = false
   /// Programs that users run directly on machines.
   var hostCommands = SortedMap<RequestID, RunningHostCommand>()
   /// Engine API requests that programs inside the lab have made to their own machine.
@@ -218,8 +220,18 @@ struct NetworkPath: Sendable, Equatable {
   var entrance: Hop?
   /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false
+  /// The services of the tasks at the two ends, as far as `World.serviceForPath` records them.
+  var callingService: String?
+  var answeringService: String?
 
-  var balanced: NetworkPath { NetworkPath(legs: legs, entrance: entrance, isBalanced: true) }
+  /// The machines at the ends of the links.
+  var crossedHosts: [HostID] { (legs + [entrance].compactMap(\.self)).flatMap { [$0.from, $0.to] } }
+
+  var balanced: NetworkPath {
+    var path = self
+    path.isBalanced = true
+    return path
+  }
 
   func addingLink(from: HostID, to: HostID, port: UInt16, over transport: TransportProtocol) -> NetworkPath {
     var path = self

@@ -103,9 +103,21 @@ extension World {
       recordFailedConnectionAttempt(of: id)
       failConnection(id, with: .refused, at: now + oneWayLatency(of: path) + oneWayLatency(of: path))
     case .silence: scheduleSYNRetry(id)
+    case .noRoute where hasTargetInARPCache(flow): scheduleSYNRetry(id)
     case .noRoute: failConnection(id, with: .noRoute, at: now + World.arpTimeout)
     case .outside: failConnection(id, with: .refused, at: now + World.internetRoundTripTime)
     }
+  }
+
+  /// Returns whether an earlier SYN has resolved a task's address, which gossip has dropped since. The caller's kernel
+  /// uses that entry for about half a minute, and so for the SYNs up to the one at 15 s.
+  ///
+  /// Source: measured on a real 28.5.2 swarm, where such a connection failed after 38 s.
+  private func hasTargetInARPCache(_ flow: SimulatedConnection) -> Bool {
+    guard (1...4).contains(flow.synCount), flow.missed == nil, let host = flow.origin.host,
+      !plan.engine.behavesAsInFormat1
+    else { return false }
+    return self[host].engine.networks.contains { $0.hasSwarmAddresses && $0.subnet?.contains(flow.target.ip) == true }
   }
 
   private mutating func handleBlockedSYN(_ id: SimulatedConnectionID, on networkPath: NetworkPath) {

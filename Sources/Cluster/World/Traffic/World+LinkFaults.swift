@@ -9,7 +9,12 @@ extension World {
   /// Returns whether traffic can pass over every link of the path. If a link is blocked, also increments the network's
   /// count of blocked messages.
   mutating func isPathOpen(_ networkPath: NetworkPath) -> Bool {
-    guard mayHinderTraffic, let link = blockedLink(on: networkPath) else { return true }
+    guard mayHinderTraffic else { return true }
+    if serviceLinkQuality(of: networkPath).isBlocked {
+      countHit(of: .block, betweenServicesOf: networkPath)
+      return false
+    }
+    guard let link = blockedLink(on: networkPath) else { return true }
     network.recordBlockedTraffic(between: link.from, and: link.to)
     return false
   }
@@ -72,7 +77,21 @@ extension World {
 
   /// Returns whether one packet that nobody sends again is lost on a path.
   mutating func samplePacketLoss(on networkPath: NetworkPath) -> Bool {
-    networkPath.legs.contains { network.samplePacketLoss(from: $0.from, to: $0.to, rng: &traffic.rng) }
+    if sampleLossBetweenServices(of: networkPath) { return true }
+    return networkPath.legs.contains { network.samplePacketLoss(from: $0.from, to: $0.to, rng: &traffic.rng) }
+  }
+
+  /// Returns the active faults that delay or lose packets on a path.
+  func faultsImpairing(_ networkPath: NetworkPath) -> [ActiveFault] {
+    let ofNodes = faults.active.filter { active in
+      switch active.fault {
+      case .slow(let host, _), .lossy(let host, _): networkPath.crossedHosts.contains(host)
+      case .slowLink(let some, let others, _), .lossyLink(let some, let others, _):
+        networkPath.legs.contains { Fault.partition(some, others).blocksTraffic(between: $0.from, and: $0.to) }
+      default: false
+      }
+    }
+    return ofNodes + serviceFaults(on: networkPath)
   }
 
   /// Returns the one-way latency of a path: a small delay within the machine plus the latency of each link.
@@ -81,6 +100,7 @@ extension World {
     var time = Duration.microseconds(12) + traffic.rng.duration(in: .zero ..< .microseconds(8))
     for leg in networkPath.legs { time += network.travelTime(from: leg.from, to: leg.to, rng: &traffic.rng) }
     if let entrance = networkPath.entrance { time += network.addedLatency(at: entrance.to) }
+    if traffic.hasServiceFaults { time += sampleDelayBetweenServices(of: networkPath) }
     return time
   }
 }

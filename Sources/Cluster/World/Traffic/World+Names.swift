@@ -167,6 +167,10 @@ extension World {
     return gateways.prefix(1) + uplink
   }
 
+  private func pathWithoutLinks(from origin: TrafficOrigin, to peer: TrafficOrigin) -> NetworkPath {
+    NetworkPath(callingService: serviceForPath(at: origin), answeringService: serviceForPath(at: peer))
+  }
+
   private mutating func pingPathAndExtraLatency(from origin: TrafficOrigin, to address: IPv4Address) -> (
     NetworkPath, extra: Duration
   )? {
@@ -182,7 +186,8 @@ extension World {
         }
         if address == record.gateway && !record.hasSwarmAddresses { return (NetworkPath(), .zero) }
         guard record.hasSwarmAddresses else {
-          return self[host].engine.container(at: address, on: record.id).map { _ in (NetworkPath(), .zero) }
+          let peer = self[host].engine.container(at: address, on: record.id)
+          return peer.map { (pathWithoutLinks(from: origin, to: .container(host, $0)), .zero) }
         }
         // The node's own load balancer answers pings to a virtual IP, without any task.
         let picture = networkView(of: record.id, seenFrom: host)
@@ -192,7 +197,8 @@ extension World {
           return (NetworkPath(), .zero)
         }
         guard let endpoint = picture.endpoint(at: address), self[endpoint.owner].isUp else { return nil }
-        return (NetworkPath().addingTunnel(from: host, to: endpoint.owner, on: record.id), .zero)
+        let path = pathWithoutLinks(from: origin, to: .container(endpoint.owner, endpoint.record.container))
+        return (path.addingTunnel(from: host, to: endpoint.owner, on: record.id), .zero)
       }
       if !self[host].engine.hasExternalConnectivity(container) { return nil }
     }

@@ -21,6 +21,18 @@ enum ConnectionRoutingResult: Sendable {
   case noRoute
   /// The address is outside the lab.
   case outside
+
+  fileprivate func fromService(_ name: String) -> ConnectionRoutingResult {
+    switch self {
+    case .reached(let destination, var path):
+      path.callingService = name
+      return .reached(destination, path)
+    case .refused(var path):
+      path.callingService = name
+      return .refused(path)
+    case .silence, .noRoute, .outside: return self
+    }
+  }
 }
 
 /// The container or machine that accepts a connection, and the source address that it sees.
@@ -73,7 +85,10 @@ extension World {
     if target.ip == IPv4Address(0, 0, 0, 0) { target.ip = IPv4Address(127, 0, 0, 1) }
     target.ip = machineAddress(listedAs: target.ip) ?? target.ip
     switch originTreatingNodeContainerAsNode(origin) {
-    case .container(let host, let id): return routeFromContainer(id, on: host, to: target, over: transport)
+    case .container(let host, let id):
+      let result = routeFromContainer(id, on: host, to: target, over: transport)
+      guard let service = serviceForPath(at: origin) else { return result }
+      return result.fromService(service)
     case .node(let host): return routeFromNode(host, to: target, over: transport)
     case .outside:
       if let host = host(at: target.ip) {
@@ -256,7 +271,12 @@ extension World {
     guard self[knownEndpoint.owner].isUp,
       let container = self[knownEndpoint.owner].engine.container(knownEndpoint.record.container),
       container.endpoints.contains(where: { $0.isUp && $0.address == knownEndpoint.record.address })
-    else { return endRoute(.silence, because: .staleEndpoint(listedBy: host)) }
+    else {
+      // `kill` leaves the kernel running, and that refuses connections to the addresses of its dead tasks.
+      let isRefused =
+        faults.contains(.kill(knownEndpoint.owner)) && !pathSoFar.isBalanced && !plan.engine.behavesAsInFormat1
+      return endRoute(isRefused ? .refused(pathSoFar) : .silence, because: .staleEndpoint(listedBy: host))
+    }
     return routeToListener(
       on: container.id, port: port, over: transport, at: knownEndpoint.owner, from: source, pathSoFar: pathSoFar)
   }
@@ -286,11 +306,13 @@ extension World {
     traffic.recordUse(of: .container(container))
     let port = ContainerPort(number, transport)
     traffic.noteRoute(.containerPort(host, container, number))
+    var path = pathSoFar
+    path.answeringService = serviceForPath(at: .container(host, container))
     guard self[host].engine.isListening(container, on: port) else {
       let openPorts = traffic.recorder == nil ? nil : self[host].engine.openTCPPorts(of: container)
-      return endRoute(.refused(pathSoFar), because: .notListening(openPorts: openPorts ?? []))
+      return endRoute(.refused(path), because: .notListening(openPorts: openPorts ?? []))
     }
-    return .reached(ConnectionDestination(host: host, container: container, port: port, source: source), pathSoFar)
+    return .reached(ConnectionDestination(host: host, container: container, port: port, source: source), path)
   }
 
   // MARK: At a node's own ports

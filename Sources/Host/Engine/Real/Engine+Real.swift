@@ -132,7 +132,7 @@ extension Engine {
     case .refreshedFiles(let id):
       guard let number = disk.numbers[id], memory.running[number]?.phase == .starting(.distantFuture) else { return }
       resumeStartAfterDependencyCheck(of: id, failure: nil, at: now)
-    case .tookOver, .changedFiles: preconditionFailure("the world handles the events about storage")
+    case .tookOver, .changedFiles, .droppedPacket: preconditionFailure("the world handles the whole lab's events")
     case .started(let id):
       guard case .main(let number)? = memory.real.owners[id] else { return }
       _ = registerNetworkProgram(

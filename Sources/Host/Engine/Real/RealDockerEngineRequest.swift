@@ -106,11 +106,13 @@ public enum RealDockerEngineEvent: Sendable, Equatable {
   case tookOver(LabPath)
   /// Real containers have changed files, and the lab's copy must follow.
   case changedFiles(LabFileSystem, FileTreeChanges)
+  /// A fault has dropped a packet between two real containers. `route` is that of its `RealPacketFlow`.
+  case droppedPacket(route: Int, byteCount: Int)
 
-  /// Whether the event concerns stored files, and so also applies while their machine is off or frozen.
-  public var isAboutStorage: Bool {
+  /// Whether the event is for no node's engine, and so also applies while a machine is off or frozen.
+  public var isForWholeLab: Bool {
     switch self {
-    case .tookOver, .changedFiles: true
+    case .tookOver, .changedFiles, .droppedPacket: true
     default: false
     }
   }

@@ -1,7 +1,7 @@
 // Short labels for the active faults. Their words are those of `swarmlab chaos`, which are not translated.
 import { t } from './language.js';
 
-/** @typedef {{ id: string, words: string, sides: string[][] }} FaultRow */
+/** @typedef {{ id: string, words: string, sides: string[][], services?: string[] }} FaultRow */
 
 /**
  * Returns a fault's words without its nodes, such as "slow-link 100ms".

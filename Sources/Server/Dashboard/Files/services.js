@@ -1,6 +1,7 @@
 // The cards of services, with their replicas, updates and requests, and of networks, with their traffic.
 import { el, groupBy } from './dom.js';
 import { t } from './language.js';
+import { serviceFaultViews } from './service-faults.js';
 import { tag } from './task-chips.js';
 
 const listCardLimit = 60;
@@ -37,6 +38,7 @@ function serviceCardView(board, picture, service, seconds) {
         isJob ? t('{count}/{total} complete', counts) : t('{count}/{total} running', counts)),
       board.controls?.onService(service, picture)),
     el('p', { class: 'muted secondary' }, [service.image, service.mode, ...ports.slice(0, 6)].join(' · ')),
+    serviceFaultViews(service, picture.faults),
     service.update && serviceUpdateView(service.update, ready.filter(task => !task.isOld).length, total),
     serviceRequestsView(seconds));
 }
@@ -67,7 +69,7 @@ function limitedCards(items, cardView) {
 function faultsOnNetwork(network, services, picture) {
   const nodes = new Set(services.flatMap(service => service.tasks).filter(task => task.runs).map(task => task.node));
   return picture.faults.filter(fault => /^(cut|block|partition) |^block-port \S+ (4789(\/udp)?$|7946)/.test(fault.words)
-    && fault.sides.every(side => network.ingress || side.some(id => nodes.has(id)))).slice(0, 6);
+    && !fault.services && fault.sides.every(side => network.ingress || side.some(id => nodes.has(id)))).slice(0, 6);
 }
 
 function serviceUpdateView({ state, message }, count, total) {

@@ -1,6 +1,7 @@
 // The lines between nodes: from the leader to its nodes, cut connections, and the routes of requests.
 import { byId, el, patch } from './dom.js';
 import { nodeCardLimit } from './machines.js';
+import { drawServiceFaults } from './service-faults.js';
 
 const requestWireLimit = 60;
 let wireDashes = { at: 0, offset: 0 };
@@ -40,6 +41,7 @@ export function drawWires(picture, requests, at) {
   patch(byId('wire-paths'),
     connectionWires(picture).map(wire => wireView(wire, wire.isCut ? 'severed' : 'session', 0)),
     legs.map(wire => wireView(wire, wire.fails ? 'flow bad' : 'flow good', .06)));
+  drawServiceFaults(picture, frame);
   // The dashes move only when the time does. An animation would keep the browser busy sixty times a second.
   if (at !== wireDashes.at && !isDense) wireDashes = { at, offset: (wireDashes.offset + 4) % 16 };
   byId('wires').style.setProperty('--dash-offset', -wireDashes.offset);

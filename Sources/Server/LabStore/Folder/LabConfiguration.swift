@@ -117,7 +117,7 @@ extension LabConfiguration {
   public var json: [UInt8] {
     var writer = JSONWriter()
     writer.object {
-      $0.field("format", real == nil ? LabFolderFormat.current : LabFolderFormat.withRealContainers)
+      $0.field("format", LabFolderFormat.current)
       $0.field("firstFormat", firstFormat)
       $0.field("name", name)
       $0.field("seed", String(seed))
@@ -180,7 +180,7 @@ extension LabConfiguration {
   /// Reads a lab's `lab.json`, in the current format or any older one.
   public static func read(_ path: String) throws(LabError) -> LabConfiguration {
     let bytes = try Files.read(path)
-    if let format = (try? JSON.parse(bytes))?["format"].int, format > LabFolderFormat.withRealContainers {
+    if let format = (try? JSON.parse(bytes))?["format"].int, format > LabFolderFormat.current {
       throw .laterFormat(path, Int(format))
     }
     guard let plan = LabConfiguration(json: bytes) else {

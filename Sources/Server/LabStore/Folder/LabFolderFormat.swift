@@ -13,11 +13,10 @@ import SimBase
 /// | 5 | the journal has one epoch and a size limit; logs are stored in segments, blobs with a `ErrorCorrectingChecksum`; `disks.length`; `lab.json` has `tlsSecret` and a copy, `lab.json.copy`; the files of a node's prompt are the node's, and the journal has their changes; the state has more kinds of faults, nodes' changed addresses and the files of outside servers; `lab.json` may have `startups`, `standIns`, `preloadedImages` and `outsideServers` |
 /// | 6 | the same; the journal's writes to a node's files may set attributes alone; the volume at a node container's data root stays empty, and a stale copy from it is set aside (`SwarmNode.moveOutdatedSwarmStateAside`) |
 /// | 7 | only in `lab.json`, and only for a lab with real containers: the state may have `RealEngineRecords` and unloaded files, and the journal the real engine's replies and files |
+/// | 8 | the same for every lab; the state may have faults between services, and the journal the packets that faults have dropped |
 public enum LabFolderFormat {
   /// The format that this build writes.
   public static let current = BuildVersion.folderFormat
-  /// The format of a lab with real containers, and the latest that this build reads.
-  static let withRealContainers: Int = 7
 
   /// Returns the first line for a file of this kind, such as `swarmlab journal 2`.
   static func headerLine(forFileKind kind: String) -> [UInt8] { Array("swarmlab \(kind) \(current)\n".utf8) }

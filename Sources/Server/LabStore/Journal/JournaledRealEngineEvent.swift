@@ -68,6 +68,9 @@ public struct JournaledRealEngineEvent: Archivable {
       bytes = fileSystem.archived()
       numbers = [bytes.count]
       bytes += changes.archived()
+    case .droppedPacket(let route, let byteCount):
+      kind = 23
+      numbers = [route, byteCount]
     }
   }
 
@@ -149,6 +152,7 @@ public struct JournaledRealEngineEvent: Archivable {
     case 22 where (0...bytes.count).contains(numbers[0]):
       guard let fileSystem = LabFileSystem(archived: Array(bytes[..<numbers[0]])) else { return nil }
       return FileTreeChanges(archived: Array(bytes[numbers[0]...])).map { .changedFiles(fileSystem, $0) }
+    case 23: return .droppedPacket(route: numbers[0], byteCount: numbers[1])
     default: return nil
     }
   }

@@ -37,6 +37,7 @@ extension LabModel {
     case .nodeUp: bringNodesUp()
     case .nodeRestart: restartNode(action)
     case .slowNode: oneCommand(toggleSlowNode(action), after: before)
+    case .serviceFault: toggleServiceFault(action)
     case .firewallRule: runningNode(action).map { toggleFirewallRule(action, on: $0) }
     case .grow: oneCommand(grow(), after: before)
     case .upgrade: changeEngineVersion(action)
@@ -319,6 +320,23 @@ extension LabModel {
     let fault = (["slow \(node) 2ms"] + others)[chosenBy: action.variant]
     state.facts["fault \(fault)"] = ""
     return ["swarmlab chaos \(fault)"]
+  }
+
+  /// The fault outlasts its services, which other actions remove.
+  private mutating func toggleServiceFault(_ action: WalkAction) -> [String]? {
+    if let key = state.facts.keys.first(where: { $0.hasPrefix("fault ") && $0.contains(" walk0 walk1") }) {
+      state.facts[key] = nil
+      return ["swarmlab chaos heal walk1"]
+    }
+    guard state.hasQuorum, let manager = state.runningManagers.first else { return nil }
+    let missing = ["walk0", "walk1"].filter { state.facts["service \($0)"] == nil }
+    for name in missing { state.facts["service \(name)"] = "1" }
+    let fault = ["block walk0 walk1", "slow-link walk0 walk1 2ms", "lossy-link walk0 walk1 1%"][
+      chosenBy: action.variant]
+    state.facts["fault \(fault)"] = ""
+    return missing.map { "swarmlab exec \(manager) docker service create -d --name \($0) nginx" } + [
+      "swarmlab chaos \(fault)"
+    ]
   }
 
   /// Upgrades a node to Docker 29, or downgrades it again.

@@ -36,7 +36,7 @@ struct LabObserver {
       if node["engineVersion"] != "28.5.2" { facts["engine \(name)"] = node["engineVersion"].string ?? "" }
       facts.merge(try fileFacts(of: name)) { $1 }
     }
-    for match in try control.get("/chaos").text.matches(of: /(?:slow|lossy)[-\w ]+ \d(?:ms|%)/) {
+    for match in try control.get("/chaos").text.matches(of: /(?:slow|lossy)[-\w ]+ \d(?:ms|%)|block walk0 walk1/) {
       facts["fault \(match.output)"] = ""
     }
     return try facts.merging(responseFacts()) { $1 }

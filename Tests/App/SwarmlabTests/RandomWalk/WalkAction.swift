@@ -8,7 +8,7 @@ struct WalkAction: Equatable {
   enum Kind: CaseIterable {
     case swarmObject, volume, nodeFile, mountedFile, homeFile, read, pullLockedImage, backUp, restore, lessonResponse
     case builtProgram, wipe
-    case nodeDown, nodeUp, nodeRestart, slowNode, firewallRule, grow, upgrade, scriptedMachine
+    case nodeDown, nodeUp, nodeRestart, slowNode, serviceFault, firewallRule, grow, upgrade, scriptedMachine
     case stopAndUp, killServer, replaceAndBringBack
     case rewindCommand, rewindToInstant, undoRewind
     case fork, forkAtInstant, save, openSaved, openCapture, switchLab
@@ -20,7 +20,7 @@ struct WalkAction: Equatable {
       case .nodeFile, .mountedFile, .homeFile, .volume, .read: 5
       case .builtProgram, .wipe, .nodeRestart, .nodeUp, .rewindCommand, .lessonResponse: 3
       case .stopAndUp, .rewindToInstant, .undoRewind, .openSaved, .restore, .upgrade, .pullLockedImage,
-        .scriptedMachine:
+        .scriptedMachine, .serviceFault:
         2
       default: 1
       }
