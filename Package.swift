@@ -217,7 +217,7 @@ let package = Package(
     tests("Clients", "DockerMachineCLITests", ["DockerMachineCLI"]),
 
     tests("Server", "BuildKitTests", ["BuildKit", "Simulation"]),
-    tests("Server", "RealContainersTests", ["RealContainers"]),
+    tests("Server", "RealContainersTests", ["Deadlines", "RealContainers"]),
     tests("Server", "ServerTests", ["Deadlines", "Dockerd"]),
 
     tests("Backends", "LabFilesTests", ["InProcessBackend"]),

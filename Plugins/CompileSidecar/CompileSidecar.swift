@@ -1,7 +1,7 @@
 import Foundation
 import PackagePlugin
 
-/// Compiles the network sidecar with the toolchain's clang, and adds its bytes to the module `SidecarProgram`.
+/// Compiles the sidecars' program with the toolchain's clang, and adds its bytes to the module `SidecarProgram`.
 @main struct CompileSidecar: BuildToolPlugin {
   func createBuildCommands(context: PluginContext, target: any Target) throws -> [Command] {
     let script = target.directoryURL.appending(path: "compile.sh")
@@ -13,7 +13,7 @@ import PackagePlugin
     let inputs = try FileManager.default.contentsOfDirectory(at: sources, includingPropertiesForKeys: nil)
     return [
       .buildCommand(
-        displayName: "Compiling the network sidecar", executable: URL(filePath: "/bin/sh"), arguments: arguments,
+        displayName: "Compiling the sidecar", executable: URL(filePath: "/bin/sh"), arguments: arguments,
         environment: ["PATH": "/usr/bin:/bin"], inputFiles: [script] + inputs.sorted { $0.path() < $1.path() },
         outputFiles: [output.appending(path: "Programs.swift")])
     ]

@@ -1,7 +1,10 @@
 """real_network.py BINARY: packets between real containers, and flow control on their other streams."""
 
 import json
+import os
+import signal
 import socket
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -69,6 +72,28 @@ def datagrams_are_lost_on_a_blocked_path(lab):
     assert int(arrived()) > 0
 
 
+def only_a_dropped_packet_counts_as_an_effect(lab):
+    lab.check("chaos", "mtu", "worker1", "1000")
+    expect_within(client(lab, "wget -qO- web/cgi-bin/who"), "10.")
+    expect_within(lab.check("chaos", "ls"), "0 packets were too large")
+    client(lab, "timeout 1 wget -qO /dev/null web/large")
+    eventually(lambda: "1 packets were too large" in lab.check("chaos", "ls"))
+    lab.check("chaos", "heal", "all")
+
+
+def a_stuck_sidecar_is_reported(lab):
+    # This test's own namespace has only its own sidecars.
+    sidecars = [int(pid) for pid in subprocess.check_output(["busybox", "pidof", "swarmlab-plug"]).split()]
+    client(lab, "echo granted >>/out")
+    eventually(lambda: server(lab, "tail -1 /lines") == "granted")
+    for pid in sidecars:
+        os.kill(pid, signal.SIGSTOP)
+    said = lab.check("chaos", "block", "manager1", "worker1", "--for", "1s")
+    for pid in sidecars:
+        os.kill(pid, signal.SIGCONT)
+    expect_within(said, "may not have reached")
+
+
 def send_until_blocked(connection, limit):
     """Returns how many bytes a connection has taken when it has been full for two seconds."""
     connection.settimeout(2)
@@ -133,8 +158,9 @@ def main():
         eventually(lambda: "10." in client(lab, "wget -qO- web/cgi-bin/who 2>/dev/null"))
         checks = [
             addresses, payload_stays_out_of_the_lab, open_connection_meets_a_fault,
-            datagrams_are_lost_on_a_blocked_path, slow_container_makes_a_client_wait,
-            slow_client_makes_a_container_wait, dead_peer]
+            datagrams_are_lost_on_a_blocked_path, only_a_dropped_packet_counts_as_an_effect,
+            a_stuck_sidecar_is_reported, slow_container_makes_a_client_wait, slow_client_makes_a_container_wait,
+            dead_peer]
         run_checks(checks, lab)
 
 

@@ -5,7 +5,6 @@ import ExperimentBackends
 import Lessons
 import LiveBackend
 import OSSupport
-import RealContainers
 import SimBase
 
 /// The root command. It lists the subcommands, each of which has its own file.
@@ -77,7 +76,6 @@ struct SwarmlabCommand: ParsableCommand {
       {
         throw program.run(arguments)
       }
-      if CommandLine.arguments == [FileSidecarProgram.path] { FileSidecarProgram.run() }
       if CommandLine.arguments.first == SharedSimulationServer.programName { try SharedSimulationServer.run() }
       // dockerd parses its own arguments, including `--help` and `--version`.
       if arguments.first == DockerdCommand._commandName {

@@ -39,17 +39,21 @@ extension LabServer {
       return sendErrorResponse(to: connection, status: 500, message: "it is done, but cannot be kept: \(failure)")
     }
     ports?.rescanChangedPorts()
-    afterFaultsReachRealContainers { [self] in afterListenersOpen { [self] in send(outcome, to: connection) } }
+    afterFaultsReachRealContainers { [self] notice in
+      afterListenersOpen { [self] in send(outcome, delayNotice: notice, to: connection) }
+    }
   }
 
-  private func send(_ outcome: FaultOutcome, to connection: HTTPConnection) {
-    let missed = world.world.missedFaultGaps.map { "\($0.subject): \($0.text)" } + unappliedRealStates
+  private func send(_ outcome: FaultOutcome, delayNotice: String?, to connection: HTTPConnection) {
+    var missed = world.world.missedFaultGaps.map { "\($0.subject): \($0.text)" } + unappliedRealStates
+    if let delayNotice { missed.append(delayNotice) }
     sendJSONResponse(
       to: connection,
       body: encodeJSONObject {
         writeClockFields(&$0)
         $0.field("moot", outcome.isMoot)
         if let reason = outcome.reason { $0.field("reason", reason) }
+        if delayNotice != nil { $0.field("unconfirmed", true) }
         if !missed.isEmpty, !isWithholding { $0.field("missed") { $0.array(missed) { $0.writeString($1) } } }
       })
   }

@@ -62,11 +62,15 @@ extension LabServer {
     real.setPacketPassages(passages)
   }
 
-  /// Calls `body` once the faults so far have reached the real containers.
-  func afterFaultsReachRealContainers(_ body: @escaping () -> Void) {
-    guard let real else { return body() }
+  /// Calls `body` once the faults so far have reached the real containers, or with a sentence that says that they have
+  /// not.
+  func afterFaultsReachRealContainers(_ body: @escaping (_ delayNotice: String?) -> Void) {
+    guard let real else { return body(nil) }
     forwardActionsToRealEngine()
-    real.waitForFaults().assumeIsolated().whenComplete { _ in body() }
+    real.waitForFaults().assumeIsolated().whenComplete { result in
+      guard case .failure(let error) = result else { return body(nil) }
+      body("the change may not have reached every real container yet: \(error)")
+    }
   }
 
   /// Where the real engine has not followed the simulation.

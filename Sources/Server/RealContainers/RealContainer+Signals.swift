@@ -19,14 +19,12 @@ extension RealContainer {
     let removal = "/containers/\(name)?force=1"
     try await engine.requestIgnoringNotFound(method: "DELETE", target: removal)
     let image = try await runtime.sidecarImage.findOrCreateImageID()
-    let body = RealContainerDesiredState.signallerCreateBody(image: image, for: realID)
+    let body = SidecarContainer.createBody(
+      image: image, hostConfig: ["CapAdd": ["KILL"], "PidMode": .string("container:" + realID)])
     let id = try await createContainer(named: name, body: body, labels: .object([]))
     let connection = SidecarConnection(try await engine.attachAndStart(id, on: runtime.loop))
-    connection.send([SidecarFrame(.signalProcesses, [signal.rawValue])])
-    var reply: [SidecarFrame]? = []
-    while reply?.isEmpty == true { reply = await connection.read() }
-    connection.close()
+    defer { connection.close() }
+    _ = try await connection.exchange([SidecarFrame(.signalProcesses, [signal.rawValue])])
     try await engine.requestIgnoringNotFound(method: "DELETE", target: removal)
-    if reply == nil { throw RealEngineError("\(name) has ended early. \(connection.errorOutput)".trimmed()) }
   }
 }

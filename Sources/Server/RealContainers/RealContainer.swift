@@ -165,16 +165,9 @@ import SimBase
     }
     try await runtime.lookForOwnContainer()
     let resolved = try await resolveMounts()
-    do {
-      let id = try await findOrCreate(with: resolved)
-      (realID, mounts) = (id, resolved)
-      return (id, resolved)
-    } catch let error as RealEngineError where error.status == 400 {
-      guard let socket = resolved.nodeSocket, "\(error)".contains(socket) else { throw error }
-      throw RealEngineError(
-        "the real engine cannot see the node's Docker socket, \(socket): run swarmlab on the engine's machine, "
-          + "or keep this image simulated")
-    }
+    let id = try await findOrCreate(with: resolved)
+    (realID, mounts) = (id, resolved)
+    return (id, resolved)
   }
 
   private func resolveMounts() async throws -> ResolvedMounts {
@@ -205,7 +198,8 @@ import SimBase
     self.limits = limits
     // The engine mounts a volume already now, to fill it from the image.
     return try await runtime.withMountsChecked(mounts) { [self] in
-      var body = plan.containerCreateBody(sidecarID: network, mounts: mounts, nameFiles: nameFiles, limits: limits)
+      var body = plan.containerCreateBody(
+        sidecarID: network, mounts: mounts, nameFiles: nameFiles, limits: limits, on: engine)
       // Docker takes the sidecar's host name, and refuses another.
       if try await engine.isPodman() { body = body.addingFields(of: ["Hostname": .string(plan.container.hostname)]) }
       return try await createContainer(
@@ -230,8 +224,9 @@ import SimBase
   /// Mounts are fixed when a container is created.
   private func requireSameMounts(_ mounts: ResolvedMounts, asIn found: JSON) throws {
     // The lab's sockets may have moved. An older build may even have bound the real engine's socket.
-    if let socket = mounts.nodeSocket, found["Mounts"].array?.contains(where: { $0["Source"].string == socket }) != true
-    {
+    let sockets = [mounts.nodeSocket, runtime.unrelayedNodeSocket(nodeNumber)].compactMap(\.self)
+    let sources = (found["Mounts"].array ?? []).compactMap { $0["Source"].string }
+    if mounts.nodeSocket != nil, !sources.contains(where: sockets.contains) {
       throw RealEngineError("this container was created with another Docker socket: create it again")
     }
     // The containers of 1.2 have no digest, and bind only shared folders.

@@ -11,7 +11,9 @@ extension RealContainerDesiredState {
 
   /// Returns the body of the request that creates this container on the real engine. It omits logging, health checks
   /// and restart policies, which the simulated node handles.
-  func containerCreateBody(sidecarID: String, mounts: ResolvedMounts, nameFiles: [JSON], limits: JSON) -> JSON {
+  func containerCreateBody(
+    sidecarID: String, mounts: ResolvedMounts, nameFiles: [JSON], limits: JSON, on engine: RealEngineClient
+  ) -> JSON {
     let ownMounts = mounts.mounts + mounts.socketsAndSecrets
     let nameFiles = nameFiles.filter { file in !ownMounts.contains { $0["Target"] == file["Target"] } }
     let config = container.config.value
@@ -26,7 +28,7 @@ extension RealContainerDesiredState {
       "CapAdd": JSON(texts: host.capAdd), "CapDrop": JSON(texts: host.capDrop), "GroupAdd": JSON(texts: host.groupAdd),
       "SecurityOpt": JSON(texts: host.securityOptions), "ShmSize": .int(host.shmSize), "Ulimits": .array(ulimits),
       "Sysctls": .object(host.sysctls.map { JSON.Field($0.key, .string($0.value)) }),
-      "ConsoleSize": .array(host.consoleSize.map { .int(Int64($0)) }),
+      "ConsoleSize": .array(host.consoleSize.map { .int(Int64($0)) }), "Annotations": shimGroup(on: engine),
     ]
     // The node has already merged in a real image's settings, so a missing entrypoint must override the image's.
     let entrypoint = config.entrypoint ?? (image.hasPrefix("sha256:") ? [""] : nil)
@@ -60,28 +62,18 @@ extension RealContainerDesiredState {
   func sidecarCreateBody(image: String, nameFiles: [JSON], on engine: RealEngineClient) -> JSON {
     let path = JSON.string(NetworkSidecar.device)
     let device: JSON = ["PathOnHost": path, "PathInContainer": path, "CgroupPermissions": "rw"]
-    let sockets: JSON = [
-      "Type": "volume", "Source": .string(engine.socketVolumeName), "Target": .string(NetworkSidecar.socketFolder),
-      "VolumeOptions": ["Labels": engine.labels],
-    ]
     let machine: JSON = [
-      "CapAdd": ["NET_ADMIN", "NET_BIND_SERVICE"], "Devices": [device], "Mounts": .array([sockets] + nameFiles),
+      "CapAdd": ["NET_ADMIN", "NET_BIND_SERVICE"], "Devices": [device], "Annotations": shimGroup(on: engine),
+      "Mounts": .array([SidecarContainer.socketMount(on: engine)] + nameFiles),
     ]
-    return Self.sidecarProgramCreateBody(image: image, machine: machine).addingFields(of: [
+    return SidecarContainer.createBody(image: image, hostConfig: machine).addingFields(of: [
       "Hostname": .string(container.hostname), "Domainname": .string(container.config.value.domainname),
     ])
   }
 
-  /// Returns the body of the request that creates a container which can signal the processes of another.
-  static func signallerCreateBody(image: String, for realID: String) -> JSON {
-    sidecarProgramCreateBody(image: image, machine: ["CapAdd": ["KILL"], "PidMode": .string("container:" + realID)])
-  }
-
-  private static func sidecarProgramCreateBody(image: String, machine: JSON) -> JSON {
-    let confined: JSON = ["NetworkMode": "none", "LogConfig": ["Type": "none"], "CapDrop": ["ALL"]]
-    return [
-      "Image": .string(image), "Cmd": [.string(NetworkSidecar.programPath)], "OpenStdin": true, "StdinOnce": true,
-      "StopSignal": "SIGKILL", "HostConfig": confined.addingFields(of: machine),
-    ]
+  /// The annotation that lets a container and its sidecar share one shim process, as the containers of a pod do. Engines
+  /// before Docker 24 ignore it. Source: containerd `cmd/containerd-shim-runc-v2/manager` (`groupLabels`).
+  private func shimGroup(on engine: RealEngineClient) -> JSON {
+    ["io.containerd.runc.v2.group": .string(engine.resourceName(for: namespace.short, onNode: "lab"))]
   }
 }

@@ -52,15 +52,17 @@ public struct NodeStateForRealEngine: Sendable {
   private var ownContainer: OwnContainer?
   private var hasLookedForOwnContainer: Bool = false
   let sidecarImage: SidecarImage
-  private let fileSidecarImage: SidecarImage
-  private(set) lazy var packets = PacketSwitch { .zero + .nanoseconds(Int64(NIODeadline.now().uptimeNanoseconds)) }
+  private var socketRelays: [Int: NodeSocketRelay] = [:]
+  private(set) lazy var packets = PacketSwitch(
+    now: { .zero + .nanoseconds(Int64(NIODeadline.now().uptimeNanoseconds)) },
+    onFirstDrop: { [report] route, byteCount in report(0, .droppedPacket(route: route, byteCount: byteCount)) })
   /// The accepted sockets from which real containers read too slowly.
   nonisolated let fullStreams: NIOLockedValueBox<Set<SocketID>> = NIOLockedValueBox([])
   /// For each running container that the real engine could not pause, hang or limit, a sentence that says so.
   package nonisolated let unappliedStates: NIOLockedValueBox<SortedMap<ContainerID, String>> = NIOLockedValueBox([:])
   private(set) lazy var images = RealImageCatalog(engine)
   private(set) lazy var files = RealFileStore(
-    engine, sidecar: FileSidecar(engine, image: fileSidecarImage, on: loop), lab: lab, files: initialFiles.take() ?? [:]
+    engine, sidecar: FileSidecar(engine, image: sidecarImage, on: loop), lab: lab, files: initialFiles.take() ?? [:]
   )
   private var initialFiles: SortedMap<LabFileSystem, FileTree>?
   /// Why the simulation's copy of the real containers' files could not be refreshed; nil if it could.
@@ -101,8 +103,7 @@ public struct NodeStateForRealEngine: Sendable {
     self.openNodeSocket = openNodeSocket
     self.report = report
     binds = BindMountPolicy(engine.settings, labSockets: labSockets)
-    sidecarImage = .forNetworks(on: engine, build: build)
-    fileSidecarImage = .forFiles(on: engine, build: build)
+    sidecarImage = SidecarImage(engine, version: build)
     Task { @RealContainerActor in for await work in inbox.stream { work() } }
   }
 
@@ -153,7 +154,7 @@ public struct NodeStateForRealEngine: Sendable {
     }
     // A node that crashes sends no actions, so end its processes here.
     for (id, process) in processes where containers[process.container.id]?.plan.run == nil { endProcess(id) }
-    for relay in relays.values where !nodes[relay.node].isUp { relay.cancel() }
+    for relay in relays.values where relay.node < nodes.count && !nodes[relay.node].isUp { relay.cancel() }
     for (id, gone) in before where containers[id] == nil { gone.line.add { self.needsSweep = true } }
     if !volumesBefore.isSubset(of: volumeNames) { needsSweep = true }
   }
@@ -233,13 +234,15 @@ public struct NodeStateForRealEngine: Sendable {
   /// Opens the socket at which a node serves its real containers, and returns its path on the engine's machine.
   func nodeSocketOnEngine(_ node: Int) async throws -> String? {
     guard let path = try await openNodeSocket(node) else { return nil }
-    guard let ownContainer else { return path }
-    guard let outside = ownContainer.pathOnEngine(of: path) else {
-      throw RealEngineError(
-        "the real engine cannot see the node's Docker socket, \(path), which is in no volume of swarmlab's own "
-          + "container: start that container with `-e XDG_RUNTIME_DIR=/data`")
-    }
-    return outside
+    let relay = socketRelays[node] ?? NodeSocketRelay(ofNode: node, at: path, in: self)
+    socketRelays[node] = relay
+    return try await relay.start()
+  }
+
+  /// Returns where the engine's machine has a node's own socket, which the containers of 1.2 bind without a relay.
+  func unrelayedNodeSocket(_ node: Int) -> String? {
+    guard let path = socketRelays[node]?.localPath else { return nil }
+    return ownContainer?.pathOnEngine(of: path) ?? path
   }
 
   // MARK: Sweeping
@@ -274,9 +277,9 @@ public struct NodeStateForRealEngine: Sendable {
     needsSweep = false
     var strays: [JSON] = []
     for found in try await engine.listLabContainers() {
-      if found["Names"][0].string == "/" + files.sidecar.containerName { continue }
-      let id = found["Labels"][RealEngineClient.containerLabel].string.flatMap { ContainerID($0) }
-      guard let container = id.flatMap({ containers[$0] }) else {
+      // The sidecars for files and sockets belong to no container, and replace their own leftovers.
+      guard let label = found["Labels"][RealEngineClient.containerLabel].string else { continue }
+      guard let container = ContainerID(label).flatMap({ containers[$0] }) else {
         strays.append(found)
         continue
       }

@@ -1,4 +1,4 @@
-/// The executable of a real container's network sidecar. The plugin `CompileSidecar` compiles it from the folder `C`.
+/// The executable of a lab's sidecars. The plugin `CompileSidecar` compiles it from the folder `C`.
 public enum SidecarProgram {
   /// Returns the executable for an engine's architecture, as Docker names that; nil if this build has none.
   public static func executable(forArchitecture architecture: String) -> [UInt8]? {

@@ -10,7 +10,7 @@ for target in amd64=x86_64 arm64=aarch64; do
   program=$output/sidecar-${target%=*}
   if ! "$clang" --target="${target#*=}-linux-none" -O2 -ffreestanding -fno-stack-protector -fno-pic \
     -fno-asynchronous-unwind-tables -nostdlib -static -fuse-ld=lld -Wl,-s -o "$program" "$sources"/*.c; then
-    echo "warning: the network sidecar did not compile, so this build cannot run real containers" >&2
+    echo "warning: the sidecar did not compile, so this build cannot run real containers" >&2
     : >"$program"
   fi
   echo "let ${target%=*}Program: [UInt8] = ["

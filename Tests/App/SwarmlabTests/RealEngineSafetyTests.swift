@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// What a lab asks of its real engine, which is a mock here. Real containers need Linux.
+/// What a lab asks of its real engine, which is a mock here. The scripts use Linux's paths.
 @Suite(.enabled(if: Command.has("python3") && FileManager.default.fileExists(atPath: "/proc/self")))
 struct RealEngineSafetyTests {
   private func lines(of script: String) throws -> [String] {
@@ -32,10 +32,10 @@ struct RealEngineSafetyTests {
         try -v "$HOME/share/data:/x"
         grep -o '"Source":"/[^"]*' requests | sed "s|.*$HOME||"
         """)
-    // The usual path of the socket gives the container its node's socket.
+    // The usual path of the socket asks for a relay of the node's socket, and binds no path of this machine.
     #expect(
       found == ["starts nothing"] + Array(repeating: "control of the real", count: 6) + [
-        "--share /other", "starts nothing", "/run/swarmlab/lab/.node0.sock", "/share/data",
+        "--share /other", "starts nothing", "/share/data",
       ])
   }
 

@@ -7,14 +7,16 @@ import Testing
 @testable import RealContainers
 
 /// The simulation's copy of a folder and a real folder, joined by the file sidecar's own code.
-@Suite final class FileSystemCopyTests {
+@Suite(.enabled(if: LocalSidecar.canRun)) final class FileSystemCopyTests {
   private let root: String
+  private let sidecar: LocalSidecar
   private var files = FileTree()
   private var copy: FileSystemCopy
 
   init() throws {
     root = (FileManager.default.temporaryDirectory.path + "/" + UUID().uuidString).resolvingLinks
     try Files.makeFolder(root + "/data")
+    sidecar = try LocalSidecar(in: root)
     copy = FileSystemCopy(root: root, files: files)
     refresh()
   }
@@ -27,7 +29,7 @@ import Testing
       try? files.setOwner(of: path, user: getuid(), group: getgid())
     }
     let requests = copy.requests(toWrite: files, in: ["/data"])
-    let replies = requests.map(FileSidecarProgram.answer)
+    let replies = requests.map(sidecar.answer)
     #expect(replies.compactMap(\.error) == [])
     copy.synchronized = files
     copy.record(replies, to: requests)
@@ -36,8 +38,8 @@ import Testing
   /// Returns the number of bytes that were read.
   @discardableResult
   private func refresh(entryLimit: Int = FileSystemCopy.entryLimit) -> Int {
-    let listing = FileSidecarProgram.answer(FileSidecarRequest(.list, root + "/data", limit: entryLimit)).files
-    let contents = copy.requests(toLoad: listing).map(FileSidecarProgram.answer)
+    let listing = sidecar.answer(FileSidecarRequest(.list, root + "/data", limit: entryLimit)).files
+    let contents = copy.requests(toLoad: listing).map(sidecar.answer)
     files.apply(copy.changes(in: "/data", listing: listing, contents: contents, epoch: .fixed))
     copy.synchronized = files
     copy.recordRefresh(of: "/data", listing: listing, contents: contents)
@@ -144,6 +146,24 @@ import Testing
     #expect(Files.allEntryNames(in: root + "/data/many").count == 9)
   }
 
+  @Test("a file of several megabytes passes whole in both directions") func largeFile() throws {
+    let bytes = Array(String(repeating: "0123456", count: 500_000).utf8)
+    try files.write("/data/large", contents: bytes, at: .zero)
+    write()
+    let isWhole = sidecar.answer(FileSidecarRequest(.read, root + "/data/large", limit: bytes.count)).bytes == bytes
+    #expect(isWhole)
+    #expect(sidecar.answer(FileSidecarRequest(.read, root + "/data/large", limit: bytes.count - 1)).error != nil)
+  }
+
+  @Test("a name that is not UTF-8 is reported, and goes with its folder") func invalidName() throws {
+    try Files.makeFolder(root + "/data/odd")
+    #expect(mkdir((root + "/data/odd/").utf8.map { CChar(truncatingIfNeeded: $0) } + [~0, 0], 0o755) == 0)
+    refresh()
+    #expect(try files.listDirectory("/data/odd") == [FileSystemCopy.unlistedEntriesName])
+    #expect(sidecar.answer(FileSidecarRequest(.remove, root + "/data/odd")).error == nil)
+    #expect(!Files.exists(root + "/data/odd"))
+  }
+
   @Test("no request follows a link") func links() throws {
     try Files.makeFolder(root + "/outside")
     try Files.write([1], to: root + "/outside/key")
@@ -151,10 +171,10 @@ import Testing
     var entry = FileEntry(.file([2]), mode: 0o600, modified: .zero)
     (entry.user, entry.group) = (getuid(), getgid())
     let path = root + "/data/link/key"
-    #expect(FileSidecarProgram.answer(FileSidecarRequest(.list, path, limit: 9)).files.isEmpty)
-    #expect(FileSidecarProgram.answer(FileSidecarRequest(.read, path, limit: 9)).error != nil)
-    #expect(FileSidecarProgram.answer(FileSidecarRequest(.write, path, entry: entry)).error != nil)
-    for removed in [path, root + "/data/link"] { _ = FileSidecarProgram.answer(FileSidecarRequest(.remove, removed)) }
+    #expect(sidecar.answer(FileSidecarRequest(.list, path, limit: 9)).files.isEmpty)
+    #expect(sidecar.answer(FileSidecarRequest(.read, path, limit: 9)).error != nil)
+    #expect(sidecar.answer(FileSidecarRequest(.write, path, entry: entry)).error != nil)
+    for removed in [path, root + "/data/link"] { _ = sidecar.answer(FileSidecarRequest(.remove, removed)) }
     #expect(try Files.read(root + "/outside/key") == [1])
   }
 
@@ -162,7 +182,7 @@ import Testing
     try Files.write([1], to: root + "/data/dump")
     var entry = FileEntry(.file([2]), mode: 0o600, modified: .zero)
     (entry.user, entry.group) = (getuid(), getgid())
-    _ = FileSidecarProgram.answer(FileSidecarRequest(.add, root + "/data/dump", entry: entry))
+    _ = sidecar.answer(FileSidecarRequest(.add, root + "/data/dump", entry: entry))
     #expect(try ["dump", "dump.orig"].map { try Files.read("\(root)/data/\($0)") } == [[1], [2]])
   }
 }

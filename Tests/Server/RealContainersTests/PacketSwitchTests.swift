@@ -28,7 +28,10 @@ import World
 
   private var now = Instant.zero
   private var draw = 0.5
-  private lazy var packets = PacketSwitch(now: { [unowned self] in now }, random: { [unowned self] in draw })
+  private var reportedDropSizes: [Int] = []
+  private lazy var packets = PacketSwitch(
+    now: { [unowned self] in now }, random: { [unowned self] in draw },
+    onFirstDrop: { [unowned self] _, size in reportedDropSizes.append(size) })
   private let client = Container(2)
   private let server = Container(3)
 
@@ -67,6 +70,15 @@ import World
     for container in [client, server] { packets.add(container.port) }
     setPassage()
     open(from: client, key: clientKey)
+  }
+
+  @Test("a route reports its first drop under each fault, and none that has not happened") func reportedDrops() {
+    func send(_ size: Int) { _ = packets.tryForward(segment(.ack, on: clientKey, size: size), from: client.port) }
+    setPassage { $0.largestPacket = 500 }
+    for size in [100, 600, 700] { send(size) }
+    setPassage { $0.isOpen = false }
+    for size in [10, 20] { send(size) }
+    #expect(reportedDropSizes == [640, 50])
   }
 
   @Test("a healthy flow's first packet is translated, and both ends get the direct way") func grants() {

@@ -123,7 +123,10 @@ package final class RealContainerBackend: ExperimentBackend {
   package func injectFault(_ timedFault: FaultParser.TimedFault) throws(LabError) {
     var words = FaultParser.commandText(for: timedFault.fault, in: faultContext).split(separator: " ").map(String.init)
     if let duration = timedFault.duration { words += ["--for", duration.description] }
-    _ = try control.post("/chaos", ["words": .stringArray(words)])
+    let answer = try control.post("/chaos", ["words": .stringArray(words)])
+    if answer["unconfirmed"] == true {
+      throw .undecided("the real engine has not confirmed that the fault has reached the containers.")
+    }
     injectedFaults.append(timedFault)
   }
 

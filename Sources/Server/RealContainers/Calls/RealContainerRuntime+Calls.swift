@@ -28,7 +28,7 @@ extension RealContainerRuntime {
     case .fetchImages(let references):
       Task {
         do {
-          for reference in references { _ = try await images.fetchImage(reference, registryAuth: "") }
+          try await pullBaseImages(references)
           report(node, .replied(id, .end))
         } catch { report(node, .replied(id, .failure("\(error)"))) }
       }
@@ -41,6 +41,15 @@ extension RealContainerRuntime {
       relay(
         RequestRelay(request, ofNode: node, in: self, input: input, client: client, limit: Self.responseLimitInLab),
         as: id)
+    }
+  }
+
+  /// Makes sure that the real engine has the images from which a build starts.
+  package func pullBaseImages(_ references: [ImageReference]) async throws {
+    for reference in references {
+      do { _ = try await images.fetchImage(reference, registryAuth: "") } catch {
+        throw RealEngineError("the real engine cannot pull \(reference.familiar): \(error)")
+      }
     }
   }
 

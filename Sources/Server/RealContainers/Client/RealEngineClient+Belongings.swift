@@ -1,8 +1,6 @@
 import EngineTypes
 import LabStore
 import NIOConcurrencyHelpers
-import OSSupport
-import SidecarProgram
 import SimBase
 
 /// Manages the lab's containers, volumes and images on the real engine. These resources carry the lab's labels, and
@@ -30,7 +28,7 @@ extension RealEngineClient {
     "swarmlab-\(lab)-\(owner.prefix(6))-\(node)-\(nameInLab)"
   }
 
-  /// The volume in which the network sidecars have their sockets.
+  /// The volume in which the sidecars have their sockets.
   var socketVolumeName: String { resourceName(for: "sockets", onNode: "lab") }
 
   private var filter: String {
@@ -73,23 +71,7 @@ extension RealEngineClient {
 
   /// Checks that the engine responds and that its platform can run the lab's sidecars.
   public func checkCompatibility() throws(RealEngineError) {
-    guard Files.exists("/proc/self/exe") else {
-      throw RealEngineError(
-        "real containers run a copy of this program, so they need swarmlab on Linux: use its container image, as "
-          + "docs/guides/real-containers.md shows")
-    }
-    try runBlocking {
-      let version = try await requestJSON(method: "GET", target: "/version", timeoutSeconds: 20)
-      let architecture = version["Arch"].string ?? "?"
-      let platform = "\(version["Os"].string ?? "?")/\(architecture)"
-      guard platform == OwnExecutable.platform else {
-        throw RealEngineError(
-          "the engine at \(settings.host) is for \(platform): name one for \(OwnExecutable.platform)")
-      }
-      if SidecarProgram.executable(forArchitecture: architecture) == nil {
-        throw RealEngineError.noSidecar(forArchitecture: architecture)
-      }
-    }
+    try runBlocking { _ = try await sidecarProgram() }
   }
 
   /// Returns whether the engine is a manager of a swarm.

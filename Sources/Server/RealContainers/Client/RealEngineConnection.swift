@@ -16,11 +16,7 @@ final class RealEngineConnection: Sendable {
   /// The `X-Registry-Auth` values that clients have sent, by the hidden form that the simulation has of them.
   private let clientLogins: NIOLockedValueBox<[String: String]> = NIOLockedValueBox([:])
 
-  init(_ settings: RealContainerSettings) {
-    self.settings = settings
-    // List the libraries that the sidecar needs before TLS loads others.
-    _ = OwnExecutable.libraries
-  }
+  init(_ settings: RealContainerSettings) { self.settings = settings }
 
   func send(_ request: EngineRequest, timeout: Duration?) throws -> EngineResponse {
     try withSession { try $0.connector.send($0.version.apply(to: addingLogin(to: request)), timeout: timeout) }

@@ -4,7 +4,7 @@ import NIOCore
 import SimBase
 
 /// The lab's connection to the one container through which it reads and writes its volumes on the real engine. The
-/// container runs `FileSidecarProgram`, has no network, and mounts only those volumes.
+/// container runs the `SidecarProgram`, has no network, and mounts only those volumes.
 ///
 /// Mounts are fixed when a container is created, so it is created anew when another volume is needed. Its owner makes
 /// one call at a time.
@@ -12,9 +12,7 @@ import SimBase
   private let engine: RealEngineClient
   private let image: SidecarImage
   private let loop: any EventLoop
-  private var connection: DuplexStream?
-  private var streams: StreamFrameCodec = StreamFrameCodec()
-  private var replies: StreamFrameCodec = StreamFrameCodec()
+  private var connection: SidecarConnection?
   /// The volumes that the running container has.
   private var mountedVolumes: Set<String> = []
   private var isCreating: Bool = false
@@ -26,7 +24,7 @@ import SimBase
     self.loop = loop
   }
 
-  var containerName: String { engine.resourceName(for: "files-plug", onNode: "lab") }
+  private var containerName: String { engine.resourceName(for: "files-plug", onNode: "lab") }
 
   /// Returns where the sidecar has a folder of a volume.
   nonisolated static func path(of location: RealLocation) -> String {
@@ -72,18 +70,11 @@ import SimBase
         "VolumeOptions": ["Labels": engine.labels, "NoCopy": true],
       ]
     }
-    let host: JSON = [
-      "NetworkMode": "none", "LogConfig": ["Type": "none"], "Mounts": .array(mounts), "CapDrop": ["ALL"],
-      "CapAdd": ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"],
-    ]
-    let body: JSON = [
-      "Image": .string(try await image.findOrCreateImageID()), "Env": [.string(OwnExecutable.libraryPath)],
-      "Cmd": JSON(texts: [FileSidecarProgram.path]), "OpenStdin": true,
-      "StdinOnce": true, "StopSignal": "SIGKILL", "HostConfig": host,
-      "Labels": engine.labels.addingFields(of: ["swarmlab.node": "lab", "swarmlab.name": "files"]),
-    ]
-    try await createContainer(body)
-    connection = try await engine.attachAndStart(containerName, on: loop)
+    let body = SidecarContainer.createBody(
+      image: try await image.findOrCreateImageID(),
+      hostConfig: ["Mounts": .array(mounts), "CapAdd": ["CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID"]])
+    try await createContainer(body.addingFields(of: SidecarContainer.labels(forJob: "files", on: engine)))
+    connection = SidecarConnection(try await engine.attachAndStart(containerName, on: loop))
     mountedVolumes = volumes
   }
 
@@ -96,30 +87,12 @@ import SimBase
 
   private func stop() async throws {
     connection.take()?.close()
-    (streams, replies) = (StreamFrameCodec(), StreamFrameCodec())
     try await engine.requestIgnoringNotFound(method: "DELETE", target: "/containers/\(containerName)?force=1")
   }
 
   private func exchange(_ requests: [FileSidecarRequest]) async throws -> [FileSidecarReply] {
-    for request in requests {
-      connection?.write(StreamFrameCodec.encodeFrame(streamType: 0, payload: request.archived()))
-    }
-    var received: [FileSidecarReply] = []
-    var errorOutput = ""
-    while received.count < requests.count {
-      guard let bytes = await connection?.read() else {
-        throw RealEngineError("the container \(containerName) has ended on the real engine. \(errorOutput)".trimmed())
-      }
-      for (stream, piece) in streams.decode(bytes) {
-        guard stream == 1 else {
-          errorOutput = String(decoding: piece, as: UTF8.self)
-          continue
-        }
-        received += replies.decode(piece).map {
-          FileSidecarReply(archived: $0.bytes) ?? .init(error: "a damaged reply")
-        }
-      }
-    }
-    return received
+    guard let connection else { preconditionFailure("the sidecar has not been started") }
+    let replies = try await connection.exchange(requests.map(\.frame))
+    return zip(replies, requests).map { FileSidecarReply($0.payload, to: $1) }
   }
 }

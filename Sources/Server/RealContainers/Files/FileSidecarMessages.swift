@@ -2,7 +2,7 @@ import Shell
 import SimBase
 
 /// What the real engine's kernel says about a file, a folder or a link.
-struct RealFileStatus: Equatable, Archivable {
+struct RealFileStatus: Equatable {
   enum Kind: UInt8 {
     case directory, file, link
     /// A socket, a pipe or a device.
@@ -22,23 +22,10 @@ struct RealFileStatus: Equatable, Archivable {
   var linkTarget: String = ""
   /// Whether a listing has left out this folder's entries.
   var isUnlisted: Bool = false
-
-  mutating func archive(_ a: inout Archive) {
-    a.field(&path)
-    a.field(&kind)
-    a.field(&mode)
-    a.field(&user)
-    a.field(&group)
-    a.field(&size)
-    a.field(&modifiedNanoseconds)
-    a.field(&changedNanoseconds)
-    a.field(&linkTarget)
-    a.field(&isUnlisted)
-  }
 }
 
 /// A request to the file sidecar. None follows a symbolic link in any part of its path.
-struct FileSidecarRequest: Equatable, Archivable {
+struct FileSidecarRequest: Equatable {
   enum Operation: UInt8 {
     /// Lists the path and what lies below it, level by level, up to `file.size` entries. A missing path has none.
     case list
@@ -57,8 +44,6 @@ struct FileSidecarRequest: Equatable, Archivable {
   var operation: Operation = .list
   var file: RealFileStatus = RealFileStatus()
   var bytes: [UInt8] = []
-
-  init() {}
 
   init(_ operation: Operation, _ path: String, limit: Int = 0) {
     self.operation = operation
@@ -79,24 +64,12 @@ struct FileSidecarRequest: Equatable, Archivable {
     case .unloaded: precondition(operation == .setOwnerAndMode, "an unloaded file has no bytes to write")
     }
   }
-
-  mutating func archive(_ a: inout Archive) {
-    a.field(&operation)
-    a.field(&file)
-    a.field(&bytes)
-  }
 }
 
-struct FileSidecarReply: Archivable {
+struct FileSidecarReply {
   /// Why the request failed; nil if it succeeded.
   var error: String?
   /// The entries of a listing, or the one that was read or written.
   var files: [RealFileStatus] = []
   var bytes: [UInt8] = []
-
-  mutating func archive(_ a: inout Archive) {
-    a.field(&error)
-    a.field(&files)
-    a.field(&bytes)
-  }
 }

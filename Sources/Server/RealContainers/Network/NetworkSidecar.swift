@@ -23,10 +23,6 @@ import SimSockets
   private var recorder: ContainerActivityRecorder?
   private var pendingPortTables: Int = 0
 
-  /// The sidecar's executable in its container.
-  nonisolated static let programPath: String = "/swarmlab-plug"
-  /// Where the sidecars of a lab have their sockets.
-  nonisolated static let socketFolder: String = "/peers"
   nonisolated static let device: String = "/dev/net/tun"
 
   init(_ stream: DuplexStream, of container: RealContainer, run: RealProcessID) {
@@ -37,7 +33,7 @@ import SimSockets
     self.run = run
     runtime = container.runtime
     node = container.nodeNumber
-    // The run's ID is not enough: after a kill, a sidecar with the same one may have left its socket behind.
+    // The name is random, since a killed sidecar leaves its socket behind.
     let name = (0..<16).map { _ in UInt8.random(in: UInt8(ascii: "a")...UInt8(ascii: "z")) }
     port = SwitchPort(socketName: name) { connection.send($0, after: $1) }
     router = PacketRouter {
@@ -130,7 +126,9 @@ import SimSockets
       pendingPortTables -= 1
       recorder?.record(
         listeningPorts: ListeningPortReader.ports(inTable: String(decoding: frame.payload, as: UTF8.self)))
-    case .configure, .writeFile, .translatedPacket, .grant, .signalProcesses: break
+    case .configure, .writeFile, .translatedPacket, .grant, .signalProcesses, .fileRequest, .listen, .streamOpened,
+      .streamData, .streamTaken, .streamClosed:
+      break
     }
   }
 

@@ -11,14 +11,21 @@ final class PacketSwitch {
   private let now: () -> Instant
   /// Returns a random number from 0 to 1.
   private let random: () -> Double
+  /// Called for the first packet that a route drops after its passage has changed.
+  private let onFirstDrop: (_ route: Int, _ byteCount: Int) -> Void
+  private var routesWithDrops: Set<Int> = []
   private var passages: [PacketPassage] = []
   /// The flows by number, which is even. The caller's end has that number too, and the answerer's has the next.
   private(set) var flows: [UInt64: PacketFlow] = [:]
   private var lastNumber: UInt64 = 0
   private var openPorts: [SwitchPort] = []
 
-  init(now: @escaping () -> Instant, random: @escaping () -> Double = { Double.random(in: 0..<1) }) {
+  init(
+    now: @escaping () -> Instant, random: @escaping () -> Double = { Double.random(in: 0..<1) },
+    onFirstDrop: @escaping (_ route: Int, _ byteCount: Int) -> Void
+  ) {
     self.now = now
+    self.onFirstDrop = onFirstDrop
     self.random = random
   }
 
@@ -39,6 +46,7 @@ final class PacketSwitch {
   }
 
   func setPassages(_ new: [PacketPassage]) {
+    routesWithDrops = routesWithDrops.filter { new[$0] == passages[$0] }
     passages = new
     if new.allSatisfy(\.isHealthy) { return }
     withdrawGrants(of: flows.values.filter { !new[$0.route].isHealthy })
@@ -85,7 +93,9 @@ final class PacketSwitch {
     }
     let passage = passages[flow.route]
     let peer = flow.ends[1 - side]
-    guard !peer.port.isClosed, !hasIdleTimedOut(flow), passes(byteCount: bytes.count, through: passage) else {
+    let isDropped = !passes(byteCount: bytes.count, through: passage)
+    if isDropped, routesWithDrops.insert(flow.route).inserted { onFirstDrop(flow.route, bytes.count) }
+    if isDropped || peer.port.isClosed || hasIdleTimedOut(flow) {
       flow.hasLostPackets = true
       return true
     }

@@ -10,15 +10,19 @@ extension RealContainerRuntime {
     enqueueWork { self.packets.setPassages(passages) }
   }
 
-  /// Succeeds once the changes so far have reached the running containers, and no packet can go round a fault. It waits
-  /// for a slow engine only for a few seconds.
+  /// Succeeds once the changes so far have reached the running containers, and no packet can go round a fault. It fails
+  /// if the real engine takes too long.
   public nonisolated func waitForFaults() -> EventLoopFuture<Void> {
     let promise = loop.makePromise(of: Void.self)
     enqueueWork {
       promise.completeWithTask { @RealContainerActor in
-        try? await withTimeout(milliseconds: 10_000) {
+        try await withTimeout(milliseconds: 20_000) {
           await self.waitForWithdrawals()
+          let isConfirmed = !self.packets.hasPendingWithdrawals
           for container in self.containers.values where container.isRunning { try await container.line.perform {} }
+          if !isConfirmed, self.packets.hasPendingWithdrawals {
+            throw RealEngineError("a network sidecar does not answer")
+          }
         }
       }
     }

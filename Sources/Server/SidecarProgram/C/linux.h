@@ -1,7 +1,7 @@
 // The system calls and structures that the sidecar uses, for x86-64 and arm64.
 //
-// Source: Linux `arch/x86/entry/syscalls/syscall_64.tbl`, `include/uapi/asm-generic/{unistd,fcntl,socket,poll}.h` and
-// `include/uapi/linux/{if,if_tun,route,sockios,un}.h`.
+// Source: Linux `arch/x86/entry/syscalls/syscall_64.tbl`, `include/uapi/asm-generic/{unistd,fcntl,socket,poll,mman}.h`,
+// `arch/arm64/include/uapi/asm/fcntl.h` and `include/uapi/linux/{if,if_tun,route,sockios,stat,un}.h`.
 #pragma once
 
 #include <stddef.h>
@@ -35,26 +35,44 @@ enum SystemCall {
   SYS_READ = BY_ARCHITECTURE(0, 63),
   SYS_WRITE = BY_ARCHITECTURE(1, 64),
   SYS_CLOSE = BY_ARCHITECTURE(3, 57),
+  SYS_MMAP = BY_ARCHITECTURE(9, 222),
+  SYS_MUNMAP = BY_ARCHITECTURE(11, 215),
   SYS_IOCTL = BY_ARCHITECTURE(16, 29),
+  SYS_WRITEV = BY_ARCHITECTURE(20, 66),
+  SYS_MREMAP = BY_ARCHITECTURE(25, 216),
   SYS_SOCKET = BY_ARCHITECTURE(41, 198),
   SYS_SENDTO = BY_ARCHITECTURE(44, 206),
   SYS_RECVFROM = BY_ARCHITECTURE(45, 207),
   SYS_BIND = BY_ARCHITECTURE(49, 200),
+  SYS_LISTEN = BY_ARCHITECTURE(50, 201),
   SYS_SETSOCKOPT = BY_ARCHITECTURE(54, 208),
   SYS_KILL = BY_ARCHITECTURE(62, 129),
+  SYS_UMASK = BY_ARCHITECTURE(95, 166),
   SYS_GETDENTS64 = BY_ARCHITECTURE(217, 61),
   SYS_EXIT_GROUP = BY_ARCHITECTURE(231, 94),
   SYS_OPENAT = BY_ARCHITECTURE(257, 56),
+  SYS_MKDIRAT = BY_ARCHITECTURE(258, 34),
+  SYS_FCHOWNAT = BY_ARCHITECTURE(260, 54),
   SYS_UNLINKAT = BY_ARCHITECTURE(263, 35),
+  SYS_SYMLINKAT = BY_ARCHITECTURE(266, 36),
+  SYS_READLINKAT = BY_ARCHITECTURE(267, 78),
+  SYS_FCHMODAT = BY_ARCHITECTURE(268, 53),
   SYS_PPOLL = BY_ARCHITECTURE(271, 73),
   SYS_TIMERFD_CREATE = BY_ARCHITECTURE(283, 85),
   SYS_TIMERFD_SETTIME = BY_ARCHITECTURE(286, 86),
+  SYS_ACCEPT4 = BY_ARCHITECTURE(288, 242),
+  SYS_STATX = BY_ARCHITECTURE(332, 291),
 };
 
-enum { EINTR = 4, E2BIG = 7, EAGAIN = 11 };
+enum { ENOENT = 2, EINTR = 4, E2BIG = 7, EAGAIN = 11, ENOTDIR = 20, EISDIR = 21, EFBIG = 27 };
 enum { AT_FDCWD = -100, O_RDONLY = 0, O_WRONLY = 01, O_RDWR = 02, O_CREAT = 0100, O_TRUNC = 01000, O_NONBLOCK = 04000 };
-enum { AF_UNIX = 1, AF_INET = 2, SOCK_DGRAM = 2, SOL_SOCKET = 1, SO_SNDTIMEO = 21, MSG_DONTWAIT = 0x40 };
-enum { POLLIN = 1, CLOCK_MONOTONIC = 1 };
+enum { O_APPEND = 02000, O_DIRECTORY = BY_ARCHITECTURE(0200000, 040000), O_NOFOLLOW = BY_ARCHITECTURE(0400000, 0100000) };
+enum { AT_SYMLINK_NOFOLLOW = 0x100, AT_REMOVEDIR = 0x200, STATX_BASIC_STATS = 0x7FF, PATH_MAX = 4096 };
+enum { S_IFMT = 0170000, S_IFDIR = 0040000, S_IFREG = 0100000, S_IFLNK = 0120000 };
+enum { PROT_READ = 1, PROT_WRITE = 2, MAP_PRIVATE = 2, MAP_ANONYMOUS = 0x20, MREMAP_MAYMOVE = 1 };
+enum { AF_UNIX = 1, AF_INET = 2, SOCK_STREAM = 1, SOCK_DGRAM = 2, SOL_SOCKET = 1, SO_SNDTIMEO = 21 };
+enum { MSG_DONTWAIT = 0x40, MSG_NOSIGNAL = 0x4000 };
+enum { POLLIN = 1, POLLOUT = 4, POLLERR = 8, POLLHUP = 0x10, CLOCK_MONOTONIC = 1 };
 enum { IFF_UP = 1, IFF_TUN = 1, IFF_NO_PI = 0x1000, RTF_UP = 1, TUNSETIFF = 0x400454CA };
 enum { SIOCADDRT = 0x890B, SIOCDELRT = 0x890C, SIOCSIFFLAGS = 0x8914, SIOCSIFADDR = 0x8916 };
 enum { SIOCSIFNETMASK = 0x891C, SIOCSIFMTU = 0x8922 };
@@ -99,6 +117,25 @@ struct linux_dirent64 {
   uint16_t size;
   uint8_t type;
   char name[];
+};
+
+struct iovec {
+  const void *bytes;
+  size_t size;
+};
+
+struct statx_timestamp {
+  int64_t seconds;
+  uint32_t nanoseconds, padding;
+};
+
+struct statx {
+  uint8_t unused_before_user[20];
+  uint32_t user, group;
+  uint16_t mode;
+  uint64_t inode, size, blocks, attributes_mask;
+  struct statx_timestamp accessed, created, changed, modified;
+  uint8_t unused_after_times[128];
 };
 
 // Both `timeval` and `timespec` have this layout.

@@ -1,4 +1,4 @@
-// The sidecar's loop: it waits for packets, DNS queries and the lab's frames, until its standard input ends.
+// The sidecar's loop: it waits for packets, DNS queries, streams and the lab's frames, until its standard input ends.
 #include "linux.h"
 #include "sidecar.h"
 
@@ -99,6 +99,20 @@ static void handle_frame(enum FrameKind kind, uint8_t *payload, size_t size) {
     signal_descendants_of_init(payload[0]);
     write_frame(kind, NULL, 0);
     break;
+  case FRAME_FILE_REQUEST:
+    answer_file_request(payload, size);
+    break;
+  case FRAME_LISTEN:
+    listen_for_streams(payload, size);
+    break;
+  case FRAME_STREAM_DATA:
+    send_to_stream(payload, size);
+    break;
+  case FRAME_STREAM_CLOSED:
+    close_stream(payload);
+    break;
+  case FRAME_STREAM_OPENED:
+  case FRAME_STREAM_TAKEN:
   case FRAME_EXPIRED_GRANTS:
   case FRAME_COUNTERS:
     break;
@@ -115,19 +129,21 @@ static void tick(int timer) {
 // Returns false once standard input has ended.
 static bool wait_and_handle(int timer) {
   enum { INPUT, TIMER, DNS, PEERS, FIRST_DEVICE };
-  static struct pollfd waits[FIRST_DEVICE + MAX_DEVICES];
+  static struct pollfd waits[FIRST_DEVICE + MAX_DEVICES + 1 + MAX_STREAMS];
   const int files[FIRST_DEVICE] = {[INPUT] = 0, [TIMER] = timer, [DNS] = dns_socket, [PEERS] = peer_socket};
   for (size_t index = 0; index < FIRST_DEVICE + device_count; index++) {
     waits[index] = (struct pollfd){index < FIRST_DEVICE ? files[index] : devices[index - FIRST_DEVICE].file, POLLIN, 0};
   }
-  CALL(SYS_PPOLL, waits, FIRST_DEVICE + device_count);
+  struct pollfd *stream_waits = waits + FIRST_DEVICE + device_count;
+  CALL(SYS_PPOLL, waits, FIRST_DEVICE + device_count + add_stream_waits(stream_waits));
+  serve_streams(stream_waits);
   if (waits[PEERS].returned_events) receive_from_peers();
   for (size_t index = 0; index < device_count; index++) {
     if (waits[FIRST_DEVICE + index].returned_events) relay_packets(&devices[index]);
   }
   if (waits[DNS].returned_events) relay_dns_query();
   if (waits[TIMER].returned_events) tick(timer);
-  // The input comes last, since a frame may remove devices.
+  // The input comes last, since a frame may remove devices or streams.
   return !waits[INPUT].returned_events || read_frames(handle_frame);
 }
 
@@ -136,6 +152,7 @@ static bool wait_and_handle(int timer) {
 __attribute__((force_align_arg_pointer))
 #endif
 void _start(void) {
+  CALL(SYS_UMASK, 022);
   int timer = (int)CALL(SYS_TIMERFD_CREATE, CLOCK_MONOTONIC);
   struct duration period[2] = {{0, TICK_NANOSECONDS}, {0, TICK_NANOSECONDS}};
   CALL(SYS_TIMERFD_SETTIME, timer, 0, period);

@@ -1,5 +1,5 @@
-// The program of a real container's network sidecar. It holds the container's network devices, and relays their packets
-// as the lab tells it. It makes no decisions (ADR 45).
+// The program of a lab's sidecars. As the lab tells it, it relays a real container's packets, reads and writes the lab's
+// volumes, or relays a node's Docker socket. It makes no decisions (ADR 46).
 //
 // It uses no C library, so that one small file runs on any Linux engine.
 #pragma once
@@ -21,6 +21,12 @@ enum FrameKind {
   FRAME_EXPIRED_GRANTS,
   FRAME_COUNTERS,
   FRAME_SIGNAL_PROCESSES,
+  FRAME_FILE_REQUEST,
+  FRAME_LISTEN,
+  FRAME_STREAM_OPENED,
+  FRAME_STREAM_DATA,
+  FRAME_STREAM_TAKEN,
+  FRAME_STREAM_CLOSED,
 };
 
 enum { MAX_PACKET_SIZE = 65535, MAX_DEVICES = 64, SOCKET_NAME_SIZE = 16 };
@@ -44,7 +50,19 @@ typedef struct {
   Counters counters;
 } Device;
 
+// Bytes in memory that grows as needed, and may then move.
+typedef struct {
+  uint8_t *bytes;
+  size_t size, capacity;
+} Buffer;
+
+// memory.c
+uint8_t *reserve_bytes(Buffer *buffer, size_t count);
+void append_bytes(Buffer *buffer, const void *bytes, size_t count);
+void release_buffer(Buffer *buffer);
+
 // frames.c
+long write_all(long file, const uint8_t *bytes, size_t size);
 void write_frame(enum FrameKind kind, const void *payload, size_t size);
 bool read_frames(void (*handle)(enum FrameKind kind, uint8_t *payload, size_t size));
 
@@ -74,3 +92,15 @@ void expire_grants(bool all);
 
 // processes.c
 void signal_descendants_of_init(int signal);
+
+// file_requests.c
+void answer_file_request(uint8_t *payload, size_t size);
+
+// streams.c
+enum { MAX_STREAMS = 1000 };
+struct pollfd;
+void listen_for_streams(const uint8_t *path, size_t size);
+size_t add_stream_waits(struct pollfd *waits);
+void serve_streams(const struct pollfd *waits);
+void send_to_stream(const uint8_t *payload, size_t size);
+void close_stream(const uint8_t *payload);

@@ -1,6 +1,6 @@
 import SimBase
 
-/// A message between the lab and a network sidecar, in the framing of `StreamFrameCodec`.
+/// A message between the lab and a sidecar, in the framing of `StreamFrameCodec`.
 ///
 /// Addresses and ports are in network byte order. Other numbers are little-endian, as both architectures are.
 struct SidecarFrame: Equatable {
@@ -30,6 +30,18 @@ struct SidecarFrame: Equatable {
     case counters
     /// From the lab: a signal for all descendants of the first process. The reply is empty.
     case signalProcesses
+    /// From the lab: a `FileSidecarRequest`. The reply is a `FileSidecarReply`.
+    case fileRequest
+    /// From the lab: the path of a unix socket at which the sidecar is to accept streams. The reply has an error number.
+    case listen
+    /// From the sidecar: the number of a new stream, in eight bytes. The frames below begin with that number too.
+    case streamOpened
+    /// Bytes from or for a stream's client. A frame without any says that the client sends no more.
+    case streamData
+    /// The reply to the lab's `streamData`, once the client has room for more: how many bytes it has taken.
+    case streamTaken
+    /// Closes a stream, or says that it is closed.
+    case streamClosed
   }
 
   var kind: Kind

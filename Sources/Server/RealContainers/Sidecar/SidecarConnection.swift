@@ -1,6 +1,6 @@
 import SimBase
 
-/// The standard input and output of a container that runs the network sidecar's program.
+/// The standard input and output of a container that runs the `SidecarProgram`.
 @RealContainerActor final class SidecarConnection {
   private let stream: DuplexStream
   private var (outputs, frames) = (StreamFrameCodec(), StreamFrameCodec())
@@ -33,6 +33,19 @@ import SimBase
     return frames.decode(output).compactMap { frame in
       SidecarFrame.Kind(rawValue: frame.kind).map { SidecarFrame($0, frame.bytes) }
     }
+  }
+
+  /// Sends frames that each have one reply, and returns the replies. Nothing else may read meanwhile.
+  func exchange(_ requests: [SidecarFrame]) async throws -> [SidecarFrame] {
+    for request in requests { send([request]) }
+    var replies: [SidecarFrame] = []
+    while replies.count < requests.count {
+      guard let frames = await read() else {
+        throw RealEngineError("a sidecar of the lab has ended on the real engine. \(errorOutput)".trimmed())
+      }
+      replies += frames
+    }
+    return replies
   }
 
   /// Makes the sidecar end, once it has passed on the container's last packets.

@@ -1,0 +1,73 @@
+import OSSupport
+import Shell
+
+/// The layouts are those of the sidecar's `files.h` and `file_requests.c`. Each number takes eight bytes.
+extension FileSidecarRequest {
+  var frame: SidecarFrame {
+    let path = Array(file.path.utf8) + [0]
+    let target = Array(file.linkTarget.utf8) + [0]
+    let known: [Int] = [Int(file.kind.rawValue), Int(file.mode), Int(file.user), Int(file.group), file.size]
+    // A request has no times, and lists nothing.
+    let numbers: [Int] = known + [0, 0, 0, path.count, target.count]
+    let status: [UInt8] = numbers.flatMap(\.littleEndianBytes) + path + target
+    return SidecarFrame(.fileRequest, [operation.rawValue] + status + bytes)
+  }
+}
+
+extension FileSidecarReply {
+  init(_ payload: [UInt8], to request: FileSidecarRequest) {
+    var reader = ReplyReader(payload: payload)
+    let errorNumber = reader.number()
+    let fileCount = reader.number()
+    let statuses = (0..<fileCount).map { _ in reader.status() }
+    self.init(files: Self.listing(of: statuses), bytes: Array(payload[reader.offset...]))
+    if errorNumber != 0 { error = "\(request.file.path): \(Self.message(ofLinuxError: errorNumber))" }
+  }
+
+  /// Sorts each level by path. A name that is not UTF-8 cannot be asked for, so it is left out, and its folder says so.
+  private static func listing(of statuses: [RealFileStatus]) -> [RealFileStatus] {
+    func hasValidName(_ file: RealFileStatus) -> Bool { !file.path.unicodeScalars.contains("\u{FFFD}") }
+    let incomplete = Set(statuses.filter { !hasValidName($0) }.map { FileTree.parentDirectory(of: $0.path) })
+    var levels: [Int: [RealFileStatus]] = [:]
+    for var file in statuses where hasValidName(file) {
+      if incomplete.contains(file.path) { file.isUnlisted = true }
+      levels[file.path.utf8.count { $0 == UInt8(ascii: "/") }, default: []].append(file)
+    }
+    return levels.sorted { $0.key < $1.key }.flatMap { level in level.value.sorted { $0.path < $1.path } }
+  }
+
+  /// The errors of files have the same numbers on macOS up to `EMLINK`, 31.
+  private static func message(ofLinuxError number: Int) -> String {
+    #if !os(Linux)
+      if number > 31 { return "Linux error \(number)" }
+    #endif
+    return errnoMessage(Int32(number))
+  }
+}
+
+private struct ReplyReader {
+  let payload: [UInt8]
+  var offset: Int = 0
+
+  mutating func number() -> Int {
+    defer { offset += 8 }
+    return Int(payload.littleEndianUInt64(at: offset))
+  }
+
+  mutating func status() -> RealFileStatus {
+    guard let kind = RealFileStatus.Kind(rawValue: UInt8(number())) else { preconditionFailure("an unknown kind") }
+    var file = RealFileStatus(
+      kind: kind, mode: UInt16(number()), user: UInt32(number()), group: UInt32(number()), size: number(),
+      modifiedNanoseconds: Int64(number()), changedNanoseconds: Int64(number()), isUnlisted: number() != 0)
+    let pathSize = number()
+    let targetSize = number()
+    file.path = text(sizeWithZero: pathSize)
+    file.linkTarget = text(sizeWithZero: targetSize)
+    return file
+  }
+
+  private mutating func text(sizeWithZero size: Int) -> String {
+    defer { offset += size }
+    return String(decoding: payload[offset..<offset + size - 1], as: UTF8.self)
+  }
+}
