@@ -46,6 +46,31 @@ def the_laptop_keeps_its_models(lab, engine):
     expect_within(lab.check("status"), "web: runs as a model", "raw: runs as a model")
 
 
+def buildkit_on_the_laptop_is_real_unless_it_needs_a_model(lab, engine):
+    def buildx(name, dockerfile, flags=""):
+        (lab.folder / "Dockerfile").write_text(dockerfile)
+        return on_laptop(lab, f"docker-buildx build --progress plain -t {name} {flags} . || echo FAILED")
+
+    (lab.folder / "note").write_text("6*7\n")
+    steps = "COPY note /\nRUN --mount=type=secret,id=key cat /note /run/secrets/key | bc >/result\n"
+    assert "simulated" not in buildx("kit", "FROM busybox\n" + steps, "--secret id=key,src=note")
+    expect(on_laptop(lab, "docker run --rm kit cat /result").split(), ["42", "42"])
+    expect_within(buildx("broken", "FROM busybox\nRUN echo 3*3 | bc; exit 7\n"), " 9\n", "exit code: 7", "FAILED")
+    expect_within(buildx("broken", "FROM busybox\nRNU true\n"), "unknown instruction", "FAILED")
+    expect_within(buildx("kit-offline", "FROM debian\nCOPY note /\n"), "is simulated", "cannot pull debian")
+    expect(on_laptop(lab, "docker run --rm kit-offline cat /note"), "6*7")
+    expect_within(buildx("kit-machine", "FROM docker:dind\nCOPY note /\n"), "docker:dind is a simulated image")
+    on_laptop(lab, "docker run -d --privileged --name kit kit-machine")
+    eventually(lambda: lab.shell("cat /note", on="kit") == "6*7")
+
+
+def a_build_uses_a_network_of_the_engine_or_the_lab(lab, engine):
+    engine.ask("POST", "/networks/create", {"Name": "outer"})
+    (lab.folder / "Dockerfile").write_text("FROM busybox\nRUN true\n")
+    assert "simulated" not in lab.check("shell", "manager1", "-c", "docker build --network outer .")
+    expect_within(on_laptop(lab, "docker network create inner; docker build --network inner ."), "is simulated")
+
+
 def an_image_stays_on_its_node_until_it_is_pushed(lab, engine):
     build(lab, "team/app:1", 6)
     expect(lab.shell("docker run --rm team/app:1; docker inspect -f {{.RepoDigests}} team/app:1").split(), ["42", "[]"])
@@ -70,7 +95,8 @@ def main():
         with LabCommands(sys.argv[1], *options) as lab:
             checks = [
                 shared_images_run_everywhere_with_a_warning, the_laptop_builds_and_runs_real_images,
-                the_laptop_keeps_its_models,
+                the_laptop_keeps_its_models, buildkit_on_the_laptop_is_real_unless_it_needs_a_model,
+                a_build_uses_a_network_of_the_engine_or_the_lab,
             ]
             run_checks(checks, lab, engine)
         with LabCommands(sys.argv[1], *options, "--images", "per-node", "--cpus", "512") as lab:

@@ -1,5 +1,6 @@
 import Archives
 import Builder
+import EngineTypes
 import Shell
 import SimBase
 
@@ -9,6 +10,8 @@ import SimBase
 final class BuildContextFetcher {
   let session: BuildKitSession
   private(set) var order: BuildKitRequest
+  /// Called with the images that the Dockerfile needs. The other inputs are fetched when it calls `resume`.
+  var onBaseImages: ([ImageReference], _ resume: @escaping () -> Void) -> Void = { $1() }
   private let request: BuildRequest
   private let progress: BuildProgressReporter
   /// Whether to fetch the whole context, rather than only the paths that the Dockerfile names.
@@ -55,7 +58,9 @@ final class BuildContextFetcher {
       let graph = try BuildStageGraph(order)
       var paths = graph.paths
       if wantsAll { paths[BuildKitRequest.context] = ["."] }
-      fetchRemainingInputs(paths: paths, secrets: graph.secrets[...], then: completion)
+      onBaseImages(graph.images.map(\.reference)) { [self] in
+        fetchRemainingInputs(paths: paths, secrets: graph.secrets[...], then: completion)
+      }
     } catch {
       session.fail(error)
     }

@@ -16,7 +16,12 @@ import SwiftProtobuf
 ///
 /// Source: moby/buildkit `control/control.go`, `client/build.go`.
 final class BuildJob {
-  let progress: BuildProgressReporter
+  /// Whether the build's calls are relayed to the real engine.
+  private(set) var isReal: Bool = false
+  /// The connection to the real engine, unless the build is known to be simulated.
+  private var realControl: GRPCConnection?
+  private var status: (request: PBStatusRequest, call: GRPCCall)?
+  private let progress: BuildProgressReporter
   private let server: BuildKitServer
   private var control: (request: PBSolveRequest, call: GRPCCall)?
   private var gateway: (request: PBGatewayRequest, call: GRPCCall)?
@@ -28,8 +33,9 @@ final class BuildJob {
   private var fetcher: BuildContextFetcher?
   private var hangUp: () -> Void = {}
 
-  init(_ name: String, _ server: BuildKitServer) {
+  init(_ name: String, _ server: BuildKitServer, realControl: GRPCConnection?) {
     self.server = server
+    self.realControl = realControl
     progress = BuildProgressReporter(of: name, server.engine)
   }
 
@@ -54,10 +60,17 @@ final class BuildJob {
     startBuild(frontend: request.frontend, options: request.options)
   }
 
+  /// Sends the build's progress to a `Control.Status` call, once it is known who builds.
+  func handleStatus(_ request: PBStatusRequest, call: GRPCCall) {
+    guard let realControl else { return progress.attachStatusCall(call) }
+    if isReal { call.relay(to: realControl, request: request) } else { status = (request, call) }
+  }
+
   /// Ends the build, because it has finished or its client has disconnected.
   func endBuild(error failure: GRPCError?) {
     if outcome != nil { return }
     outcome = failure.map { .failure($0) } ?? .success(())
+    keepSimulated()
     cancelPendingWork()
     progress.report(.failed(BuildKitError(GRPCError.canceled.message)))
     progress.finishStatusCall()
@@ -80,6 +93,37 @@ final class BuildJob {
     hangUp = {}
   }
 
+  // MARK: Real or simulated
+
+  private var canHandOver: Bool { realControl?.isClosed == false }
+
+  /// Calls `resume` if the build must be simulated, and otherwise hands it to the real engine.
+  private func chooseBuilder(for images: [ImageReference], ifSimulated resume: @escaping () -> Void) {
+    guard realControl != nil, let real = server.real else { return resume() }
+    real.prepare(baseImages: images) { [self] reason in
+      if outcome != nil { return }
+      if reason == nil, canHandOver { return handOverToRealEngine() }
+      keepSimulated()
+      progress.report(.step(real.notice(ofSimulatedBuild: reason ?? "no BuildKit answers on the real engine")))
+      progress.report(.done())
+      resume()
+    }
+  }
+
+  private func keepSimulated() {
+    realControl = nil
+    if let status = status.take() { progress.attachStatusCall(status.call) }
+  }
+
+  private func handOverToRealEngine() {
+    guard let realControl else { preconditionFailure("the build is simulated") }
+    cancelPendingWork()
+    isReal = true
+    if let control = control.take() { control.call.relay(to: realControl, request: control.request) }
+    if let status = status.take() { status.call.relay(to: realControl, request: status.request) }
+    if let gateway = gateway.take() { gateway.call.relay(to: realControl, request: gateway.request) }
+  }
+
   // MARK: Building
 
   private func startBuild(frontend: String, options: [String: String]) {
@@ -93,6 +137,7 @@ final class BuildJob {
   }
 
   private func fetchBuildContext(for request: BuildRequest, includingUnreferencedFiles all: Bool) {
+    if request.usesSimulatedResult { keepSimulated() }
     server.waitForSession(request.session) { [self] link in
       if outcome != nil { return }
       guard let link else { return reportResult(.failure(GRPCError("no active session for \(request.session)"))) }
@@ -100,6 +145,7 @@ final class BuildJob {
       let fetcher = BuildContextFetcher(
         request, BuildKitSession(link, limitBytes: server.limitBytes, fail: fail), progress, wantsAll: all)
       self.fetcher = fetcher
+      fetcher.onBaseImages = chooseBuilder
       fetcher.fetchBuildInputs { [self] in sendBuildToEngine($0, for: request) }
     }
   }
@@ -138,6 +184,8 @@ final class BuildJob {
 
   /// Sends the built image's ID, or the build error, to the gRPC call that requested the build.
   private func reportResult(_ result: Result<String, GRPCError>) {
+    // What the lab cannot even read is for the real engine to build or to refuse.
+    if canHandOver { return handOverToRealEngine() }
     cancelPendingWork()
     let call = gateway?.call
     gateway = nil

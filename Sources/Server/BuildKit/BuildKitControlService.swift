@@ -17,12 +17,18 @@ final class BuildKitControlService {
   /// The builds, keyed by the ID that the client assigned to each. The gRPC calls for one build may arrive in any
   /// order.
   private var jobs: [String: BuildJob] = [:]
+  /// The connection to the server's `RealBuildKit`, if it has one.
+  private let realControl: GRPCConnection?
 
-  init(_ server: BuildKitServer) { self.server = server }
+  init(_ server: BuildKitServer, realControl: GRPCConnection?) {
+    self.server = server
+    self.realControl = realControl
+  }
 
   func dispatchCall(_ call: GRPCCall) {
     let method = call.method.split(separator: ".").last ?? ""
     let build = call.headers.value(of: "buildkit-controlapi-buildid") ?? ""
+    if let realControl, jobs[build]?.isReal == true { return call.relay(to: realControl) }
     let cache = BuildCacheHandler(engine: server.engine, call: call)
     func respond(with response: some Message) { call.onMessage(PBEmpty.self) { _ in call.finish(with: response) } }
     switch method {
@@ -32,7 +38,7 @@ final class BuildKitControlService {
     case "Control/Solve":
       call.onMessage(PBSolveRequest.self) { [self] in findOrCreateJob($0.ref).handleControlSolve($0, call: call) }
     case "Control/Status":
-      call.onMessage(PBStatusRequest.self) { [self] in findOrCreateJob($0.ref).progress.attachStatusCall(call) }
+      call.onMessage(PBStatusRequest.self) { [self] in findOrCreateJob($0.ref).handleStatus($0, call: call) }
     case "Control/DiskUsage": call.onMessage(PBEmpty.self) { _ in cache.sendDiskUsage() }
     case "Control/Prune": call.onMessage(PBPruneRequest.self, cache.prune)
     case "LLBBridge/Ping": respond(with: Self.capabilities)
@@ -57,7 +63,7 @@ final class BuildKitControlService {
   }
 
   private func findOrCreateJob(_ name: String) -> BuildJob {
-    let job = jobs[name] ?? BuildJob(name, server)
+    let job = jobs[name] ?? BuildJob(name, server, realControl: realControl)
     jobs[name] = job
     return job
   }

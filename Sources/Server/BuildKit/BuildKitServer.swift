@@ -19,7 +19,7 @@ public protocol BuildEngine {
 ///
 /// A client opens two connections. On `/grpc` it requests a build (`BuildKitControlService`). On `/session` the roles
 /// are reversed, and the server requests the client's files (`BuildKitSession`). The engine then gets one request with
-/// all files.
+/// all files. On the laptop of a lab with real containers, a build that needs no model goes to the `RealBuildKit`.
 ///
 /// Source: moby/moby `api/server/router/grpc`, `api/server/router/session`; moby/buildkit `session/manager.go`.
 public final class BuildKitServer {
@@ -32,13 +32,17 @@ public final class BuildKitServer {
   }
 
   let engine: any BuildEngine
+  let real: (any RealBuildKit)?
   /// The maximum number of bytes that one build may fetch from its client.
   let limitBytes: Int
   private var sessions: [String: GRPCConnection] = [:]
   private var waiting: [String: [(GRPCConnection?) -> Void]] = [:]
 
-  public init(_ engine: any BuildEngine, limitBytes: Int = InputLimits.buildContextBytes) {
+  public init(
+    _ engine: any BuildEngine, real: (any RealBuildKit)? = nil, limitBytes: Int = InputLimits.buildContextBytes
+  ) {
     self.engine = engine
+    self.real = real
     self.limitBytes = limitBytes
   }
 
@@ -75,18 +79,27 @@ public final class BuildKitServer {
     if BuildKitServer.unversionedPath(of: request) == "session" {
       return openSession(request.headers, write: write, hangUp: hangUp)
     }
-    return GRPCConnection(write: write, hangUp: hangUp, serve: BuildKitControlService(self).dispatchCall)
+    let realControl = real?.openControlConnection()
+    let leave = {
+      realControl?.close()
+      hangUp()
+    }
+    let service = BuildKitControlService(self, realControl: realControl)
+    return GRPCConnection(write: write, hangUp: leave, serve: service.dispatchCall)
   }
 
   func openSession(_ headers: [HTTPHeader], write: @escaping ([UInt8]) -> Void, hangUp: @escaping () -> Void)
     -> GRPCConnection
   {
     let id = headers.value(of: "X-Docker-Expose-Session-Uuid") ?? ""
+    var realSession: GRPCConnection?
     let leave = { [weak self] in
+      realSession.take()?.close()
       self?.sessions[id] = nil
       hangUp()
     }
     let link = GRPCConnection(write: write, hangUp: leave)
+    realSession = real?.openSession(headers, relayingTo: link)
     sessions[id] = link
     resumeSessionWaiters(for: id)
     return link

@@ -14,7 +14,8 @@ extension LabServer {
     case nil: return false
     case .refuse(let message): connection.sendErrorAndClose(status: 501, message: message)
     case .upgrade:
-      let endpoint = buildKits[node] ?? BuildKitServer(NodeBuildRequestForwarder(server: self, node: node))
+      let engine = NodeBuildRequestForwarder(server: self, node: node)
+      let endpoint = buildKits[node] ?? BuildKitServer(engine, real: LaptopRealBuildKit(server: self, node: node))
       buildKits[node] = endpoint
       connection.beginStreaming(EngineResponse(status: 101, headers: [HTTPHeader("Upgrade", "h2c")]))
       let link = endpoint.openGRPCConnection(

@@ -18,6 +18,8 @@ extension LabServer: HTTPService {
       handleControlRequest(request, from: connection)
       return
     }
+    // The laptop builds machines and offline too, so its own BuildKit reads each Dockerfile before the real engine's.
+    if node == plan.nodes.count, tryHandleBuildKitRequest(request, from: connection, on: node) { return }
     if trySubmitForRealEngine(request, from: connection, to: node) { return }
     let hidden = request.hidingRegistryLogins
     real?.rememberLogin(of: request, hiddenIn: hidden)

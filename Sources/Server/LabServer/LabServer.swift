@@ -215,10 +215,14 @@ package final class LabServer {
 
   /// Allocates a request ID and records the target to which the request's response is delivered.
   func registerRequest(replyingTo reply: ReplyTarget) -> RequestID {
-    lastRequest += 1
-    let id = RequestID(lastRequest)
+    let id = makeRequestID()
     replies[id] = reply
     return id
+  }
+
+  func makeRequestID() -> RequestID {
+    lastRequest += 1
+    return RequestID(lastRequest)
   }
 
   /// Allocates an ID for an engine request, and records whether the request may change the lab.

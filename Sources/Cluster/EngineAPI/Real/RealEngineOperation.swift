@@ -79,6 +79,7 @@ struct RealEngineOperation: PendingAPIOperation {
     case (.awaitingPreparation, .bytes(let sizes)):
       node.mutateEngineWithoutEvents { $0.recordRealLayerSizes((try? JSON.parse(sizes)) ?? .null) }
     case (.awaitingRequiredImages(let forwarded), .end): forward(forwarded, from: &node)
+    case (.awaitingRequiredImages, .failure(let reason)): simulate(&context, on: &node, buildingModelBecause: reason)
     case (.awaitingPreparation, _), (.awaitingRequiredImages, _): simulate(&context, on: &node)
     case (.forwarding, .head(let head)):
       phase = .forwarding(hasBegunResponse: true)
@@ -95,6 +96,7 @@ struct RealEngineOperation: PendingAPIOperation {
   private mutating func followRoute(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     switch router(on: node).route {
     case .simulate(after: nil): simulate(&context, on: &node)
+    case .simulateBuild(let reason): simulate(&context, on: &node, buildingModelBecause: reason)
     case .simulate(after: let preparation?):
       phase = .awaitingPreparation
       send(preparation, from: &node)
@@ -111,10 +113,16 @@ struct RealEngineOperation: PendingAPIOperation {
     send(.forward(forwarded), from: &node)
   }
 
-  private mutating func simulate(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
+  private mutating func simulate(
+    _ context: inout APIResponseWriter, on node: inout SwarmNode, buildingModelBecause reason: String? = nil
+  ) {
     switch EngineAPIServer.dispatchCall(routed, request: request, on: &node, at: context.now) {
     case .answer(let answer): context.respond(answer)
     case .operation(var operation):
+      if let reason, var build = operation as? ClassicBuildOperation {
+        build.notice = BuildBases.notice(ofSimulatedBuild: reason)
+        operation = build
+      }
       operation.begin(&context, on: &node)
       for input in heldInput where !context.isFinished { operation.handleEvent(input, &context, on: &node) }
       heldInput = []

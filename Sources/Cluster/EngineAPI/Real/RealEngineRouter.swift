@@ -13,6 +13,8 @@ public struct RealEngineRouter {
   enum Route {
     /// The simulated node answers, after the real engine has made this preparation.
     case simulate(after: RealEngineCall? = nil)
+    /// The simulated node builds a model, and says why.
+    case simulateBuild(reason: String)
     case forward(ForwardedRequest)
     case refuse(APIError)
   }
@@ -138,20 +140,17 @@ public struct RealEngineRouter {
   }
 
   private func route(of build: ImageBuildRequest) -> Route {
-    let bases = engine.config.hostsMachines || lab.client != .outside ? baseImages(of: build) : []
-    let missing = bases.filter { (try? engine.findImage($0)) == nil }.compactMap { try? ImageReference($0) }
-    // A build in the lab may start from a simulated image, as that of a `docker:dind` machine does.
-    let hasSimulatedBase = bases.contains { (try? engine.findImage($0))?.isReal == false }
-    if hasSimulatedBase || !missing.allSatisfy(engine.fetchesFromRealDocker) { return .simulate() }
     guard case .forward(var forwarded) = routeOfImageMaking(names: build.tags) else { return .simulate() }
-    // The real engine lacks the lab's networks, and may have one of the user's with the same name.
+    guard engine.config.hostsMachines || lab.client != .outside else { return .forward(forwarded) }
     guard ["", "default", "bridge", "none", "host"].contains(build.networkMode) else {
-      let message =
-        "a real build runs outside the lab, and cannot use its network \(build.networkMode): leave out --network"
-      return .refuse(APIError(.forbidden, message))
+      return .simulateBuild(reason: "a real build cannot use a network of the lab, so leave out --network for one")
     }
-    if engine.config.hostsMachines { forwarded.requiredImages = missing }
-    return .forward(forwarded)
+    switch BuildBases(baseImages(of: build), on: engine) {
+    case .simulated(let reason): return .simulateBuild(reason: reason)
+    case .real(let missing):
+      if engine.config.hostsMachines { forwarded.requiredImages = missing }
+      return .forward(forwarded)
+    }
   }
 
   private func baseImages(of build: ImageBuildRequest) -> [String] {

@@ -14,6 +14,8 @@ final class GRPCCall {
   /// Called when the caller has finished sending.
   var onEndOfInput: () -> Void = {}
   var ended: (GRPCError?) -> Void = { _ in }
+  /// The bytes that have arrived since the stream's window was last renewed.
+  var usedWindowBytes: Int = 0
 
   private weak var connection: GRPCConnection?
   private var decode: ([UInt8]) throws -> Void = { _ in }

@@ -16,7 +16,7 @@ public final class GRPCConnection {
   private let serve: ((GRPCCall) -> Void)?
   private var calls: [HTTP2StreamID: GRPCCall] = [:]
   private var lastStream: Int = -1
-  private var isClosed: Bool = false
+  private(set) var isClosed: Bool = false
 
   private static let contentType: HTTPHeader = HTTPHeader("content-type", "application/grpc")
 
@@ -25,7 +25,7 @@ public final class GRPCConnection {
     self.hangUp = hangUp
     self.serve = serve
     var configuration = NIOHTTP2Handler.ConnectionConfiguration()
-    // A stream's window exceeds any build's input, so only the connection's window needs updates.
+    // A stream's window is so large that it needs an update only after much data.
     configuration.initialSettings = [
       HTTP2Setting(parameter: .initialWindowSize, value: Int(Int32.max)),
       HTTP2Setting(parameter: .maxHeaderListSize, value: 1 << 20),
@@ -77,11 +77,20 @@ public final class GRPCConnection {
       guard case .byteBuffer(let bytes) = content.data else { break }
       let size = bytes.readableBytes + (content.paddingBytes.map { $0 + 1 } ?? 0)
       if size > 0 { sendFrame(.windowUpdate(windowSizeIncrement: size), on: .rootStream) }
+      if !content.endStream { renewWindowIfLow(of: stream, afterReceiving: size) }
       calls[stream]?.receive(bytes)
       if content.endStream { handleEnd(of: stream, trailers: []) }
     case .rstStream: if let call = calls[stream] { endCall(call, error: .canceled) }
     default: break
     }
+  }
+
+  private func renewWindowIfLow(of stream: HTTP2StreamID, afterReceiving size: Int) {
+    guard let call = calls[stream] else { return }
+    call.usedWindowBytes += size
+    if call.usedWindowBytes < 16 << 20 { return }
+    sendFrame(.windowUpdate(windowSizeIncrement: call.usedWindowBytes), on: stream)
+    call.usedWindowBytes = 0
   }
 
   private func handleEnd(of stream: HTTP2StreamID, trailers: [HTTPHeader]) {

@@ -28,7 +28,11 @@ struct GRPCError: Error {
     let number = trailers.value(of: "grpc-status").flatMap { Int32($0) }
     if number == 0 { return nil }
     let message = PercentEncoding.decodeText(trailers.value(of: "grpc-message") ?? "")
-    self.init(message, number.flatMap(Code.init) ?? .unknown)
+    self.init(message)
+    if let number { status.code = number }
+    guard let text = trailers.value(of: "grpc-status-details-bin") else { return }
+    let padding = String(repeating: "=", count: (4 - text.utf8.count % 4) % 4)
+    if let whole = Base64.decode(text + padding).flatMap({ try? PBStatus(serializedBytes: $0) }) { status = whole }
   }
 
   /// The error as gRPC trailers. To fit in one frame, a long message is truncated and large details are dropped.
@@ -36,7 +40,7 @@ struct GRPCError: Error {
     let text = PercentEncoding.encode(String(decoding: message.utf8.prefix(4_000), as: UTF8.self))
     let details = Base64.encode(status.bytes, padded: false)
     let fits = text.utf8.count + details.utf8.count <= GRPCCall.headerLimit
-    return [HTTPHeader("grpc-status", "\(code.rawValue)"), HTTPHeader("grpc-message", text)]
+    return [HTTPHeader("grpc-status", "\(status.code)"), HTTPHeader("grpc-message", text)]
       + (fits ? [HTTPHeader("grpc-status-details-bin", details)] : [])
   }
 }

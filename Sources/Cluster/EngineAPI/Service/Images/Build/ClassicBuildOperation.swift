@@ -25,6 +25,8 @@ struct ClassicBuildOperation: PendingAPIOperation {
     case run(ContainerID, DockerfileInstruction.Command, arguments: [String])
   }
 
+  /// A line of the lab's own, which is printed before the first step.
+  var notice: String?
   private let request: ImageBuildRequest
   private let plan: ClassicBuildPlan
   private let contextFiles: FileTree
@@ -55,6 +57,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
 
   mutating func begin(_ context: inout APIResponseWriter, on node: inout SwarmNode) {
     context.beginStream(headers: [HTTPHeader("Content-Type", "application/json")])
+    if let notice { sendText(notice + "\n", &context) }
     for warning in plan.warnings { sendText(ClassicBuildOperation.wrapInRedANSIColor(warning), &context) }
     runRemainingSteps(&context, on: &node)
   }

@@ -1,0 +1,54 @@
+import EngineTypes
+import SwiftProtobuf
+
+/// The BuildKit of a real engine, to which a `BuildKitServer` hands every build that needs no model.
+///
+/// Its methods never invoke a callback before they return.
+public protocol RealBuildKit {
+  /// Pulls the images from which a build starts. `completion` gets the reason why the build must be simulated,
+  /// or nil if it can be real.
+  func prepare(baseImages: [ImageReference], completion: @escaping (_ reason: String?) -> Void)
+  /// Returns the line that tells the user of that.
+  func notice(ofSimulatedBuild reason: String) -> String
+  /// Opens an upgraded connection, and returns where its outgoing bytes go. Finishing that closes the connection.
+  func connect(_ request: EngineRequest, receive: @escaping ([UInt8]) -> Void, onClose: @escaping () -> Void)
+    -> AsyncStream<[UInt8]>.Continuation
+}
+
+extension RealBuildKit {
+  /// Opens the connection on which builds are requested.
+  func openControlConnection() -> GRPCConnection { open("/grpc", headers: [], serve: nil) }
+
+  /// Offers the files and secrets of a client's session. `headers` are those with which the client has opened it.
+  func openSession(_ headers: [HTTPHeader], relayingTo client: GRPCConnection) -> GRPCConnection {
+    let own = headers.filter { $0.name.lowercased().hasPrefix("x-docker-expose-session-") }
+    return open("/session", headers: own) { $0.relay(to: client) }
+  }
+
+  private func open(_ path: String, headers: [HTTPHeader], serve: ((GRPCCall) -> Void)?) -> GRPCConnection {
+    weak var opened: GRPCConnection?
+    let request = EngineRequest("POST", path, headers: headers + [HTTPHeader("Upgrade", "h2c")])
+    let output = connect(request, receive: { opened?.receive($0) }, onClose: { opened?.close() })
+    let connection = GRPCConnection(write: { output.yield($0) }, hangUp: { output.finish() }, serve: serve)
+    opened = connection
+    return connection
+  }
+}
+
+extension GRPCCall {
+  /// Repeats this incoming call on another connection, and passes the messages on in both directions. `request` is the
+  /// call's only message, if that has been read already.
+  ///
+  /// A message keeps the fields that its type lacks, so `PBEmpty` carries any message whole.
+  func relay(to peer: GRPCConnection, request: (any Message)? = nil) {
+    if peer.isClosed { return finishWithStatus(GRPCError("the connection to the real engine's BuildKit has ended")) }
+    let metadata = headers.filter { !$0.name.hasPrefix(":") && !["te", "content-type"].contains($0.name) }
+    let onward = peer.startCall(method: method, metadata: metadata)
+    onward.onMessage(PBEmpty.self) { self.send($0) }
+    onward.ended = { self.finishWithStatus($0) }
+    ended = { onward.cancel($0 ?? .canceled) }
+    if let request { return onward.finish(with: request) }
+    onMessage(PBEmpty.self) { onward.send($0) }
+    onEndOfInput = { onward.finishWithStatus() }
+  }
+}
