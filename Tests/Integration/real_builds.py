@@ -64,6 +64,15 @@ def buildkit_on_the_laptop_is_real_unless_it_needs_a_model(lab, engine):
     eventually(lambda: lab.shell("cat /note", on="kit") == "6*7")
 
 
+def buildkit_on_the_laptop_takes_large_and_piped_contexts(lab, engine):
+    (lab.folder / "Dockerfile").write_text("FROM busybox\nCOPY data /\nRUN wc -c </data | bc >/result\n")
+    builds = {60_000_000: "docker-buildx build -t kit .", 100_000: "tar c . | docker-buildx build -t kit -"}
+    for size, command in builds.items():
+        (lab.folder / "data").write_bytes(bytes(size))
+        on_laptop(lab, command)
+        expect(on_laptop(lab, "docker run --rm kit cat /result"), str(size))
+
+
 def a_build_uses_a_network_of_the_engine_or_the_lab(lab, engine):
     engine.ask("POST", "/networks/create", {"Name": "outer"})
     (lab.folder / "Dockerfile").write_text("FROM busybox\nRUN true\n")
@@ -96,7 +105,7 @@ def main():
             checks = [
                 shared_images_run_everywhere_with_a_warning, the_laptop_builds_and_runs_real_images,
                 the_laptop_keeps_its_models, buildkit_on_the_laptop_is_real_unless_it_needs_a_model,
-                a_build_uses_a_network_of_the_engine_or_the_lab,
+                buildkit_on_the_laptop_takes_large_and_piped_contexts, a_build_uses_a_network_of_the_engine_or_the_lab,
             ]
             run_checks(checks, lab, engine)
         with LabCommands(sys.argv[1], *options, "--images", "per-node", "--cpus", "512") as lab:

@@ -12,7 +12,7 @@ final class BuildContextFetcher {
   private(set) var order: BuildKitRequest
   /// Called with the images that the Dockerfile needs. The other inputs are fetched when it calls `resume`.
   var onBaseImages: ([ImageReference], _ resume: @escaping () -> Void) -> Void = { $1() }
-  private let request: BuildRequest
+  let request: BuildRequest
   private let progress: BuildProgressReporter
   /// Whether to fetch the whole context, rather than only the paths that the Dockerfile names.
   private let wantsAll: Bool

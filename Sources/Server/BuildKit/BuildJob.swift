@@ -95,7 +95,11 @@ final class BuildJob {
 
   // MARK: Real or simulated
 
-  private var canHandOver: Bool { realControl?.isClosed == false }
+  private var canHandOver: Bool {
+    // An upload that the lab has broken off cannot be repeated.
+    if let fetcher, fetcher.request.upload != nil, fetcher.session.uploadedArchive == nil { return false }
+    return realControl?.isClosed == false
+  }
 
   /// Calls `resume` if the build must be simulated, and otherwise hands it to the real engine.
   private func chooseBuilder(for images: [ImageReference], ifSimulated resume: @escaping () -> Void) {
@@ -117,6 +121,7 @@ final class BuildJob {
 
   private func handOverToRealEngine() {
     guard let realControl else { preconditionFailure("the build is simulated") }
+    if let fetcher { server.uploadedArchives[fetcher.request.session] = fetcher.session.uploadedArchive }
     cancelPendingWork()
     isReal = true
     if let control = control.take() { control.call.relay(to: realControl, request: control.request) }

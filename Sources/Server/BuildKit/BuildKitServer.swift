@@ -35,6 +35,8 @@ public final class BuildKitServer {
   let real: (any RealBuildKit)?
   /// The maximum number of bytes that one build may fetch from its client.
   let limitBytes: Int
+  /// The context archives that the lab has taken from their clients and that the real engine will ask for, by session.
+  var uploadedArchives: [String: [UInt8]] = [:]
   private var sessions: [String: GRPCConnection] = [:]
   private var waiting: [String: [(GRPCConnection?) -> Void]] = [:]
 
@@ -96,10 +98,15 @@ public final class BuildKitServer {
     let leave = { [weak self] in
       realSession.take()?.close()
       self?.sessions[id] = nil
+      self?.uploadedArchives[id] = nil
       hangUp()
     }
     let link = GRPCConnection(write: write, hangUp: leave)
-    realSession = real?.openSession(headers, relayingTo: link)
+    realSession = real?.openSession(headers) { [weak self] call in
+      guard call.method == BuildKitSession.uploadMethod, let archive = self?.uploadedArchives.removeValue(forKey: id)
+      else { return call.relay(to: link) }
+      call.finish(withChunksOf: archive)
+    }
     sessions[id] = link
     resumeSessionWaiters(for: id)
     return link

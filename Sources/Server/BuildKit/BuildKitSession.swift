@@ -18,9 +18,13 @@ final class BuildKitSession {
   /// never called.
   let fail: (BuildKitError) -> Void
   private(set) var receivedBytes = 0
+  /// The context archive that the client has uploaded, which it does only once.
+  private(set) var uploadedArchive: [UInt8]?
   private let link: GRPCConnection
   private let limitBytes: Int
   private var call: GRPCCall?
+
+  static let uploadMethod: String = "/moby.upload.v1.Upload/Pull"
 
   init(_ link: GRPCConnection, limitBytes: Int, fail: @escaping (BuildKitError) -> Void) {
     self.link = link
@@ -63,8 +67,9 @@ final class BuildKitSession {
     var bytes: [UInt8] = []
     let metadata = [HTTPHeader("urlpath", path), HTTPHeader("urlhost", "buildkit-session")]
     let call = startFileTransferCall(
-      method: "/moby.upload.v1.Upload/Pull", metadata: metadata, for: BuildKitRequest.context
+      method: Self.uploadMethod, metadata: metadata, for: BuildKitRequest.context
     ) { [self] in
+      uploadedArchive = bytes
       let (archive, plain): (TarArchive, [UInt8])
       do throws(TarArchive.ReadError) {
         (archive, plain) = try TarArchive.decompressAndParse(bytes, limit: InputLimits.buildContextBytes)

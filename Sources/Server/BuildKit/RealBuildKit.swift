@@ -1,6 +1,12 @@
 import EngineTypes
 import SwiftProtobuf
 
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
 /// The BuildKit of a real engine, to which a `BuildKitServer` hands every build that needs no model.
 ///
 /// Its methods never invoke a callback before they return.
@@ -20,9 +26,9 @@ extension RealBuildKit {
   func openControlConnection() -> GRPCConnection { open("/grpc", headers: [], serve: nil) }
 
   /// Offers the files and secrets of a client's session. `headers` are those with which the client has opened it.
-  func openSession(_ headers: [HTTPHeader], relayingTo client: GRPCConnection) -> GRPCConnection {
+  func openSession(_ headers: [HTTPHeader], serve: @escaping (GRPCCall) -> Void) -> GRPCConnection {
     let own = headers.filter { $0.name.lowercased().hasPrefix("x-docker-expose-session-") }
-    return open("/session", headers: own) { $0.relay(to: client) }
+    return open("/session", headers: own, serve: serve)
   }
 
   private func open(_ path: String, headers: [HTTPHeader], serve: ((GRPCCall) -> Void)?) -> GRPCConnection {
@@ -36,6 +42,15 @@ extension RealBuildKit {
 }
 
 extension GRPCCall {
+  /// Answers with bytes, in messages of a size that every peer takes.
+  func finish(withChunksOf bytes: [UInt8]) {
+    let size = 32 << 10
+    for start in stride(from: 0, to: bytes.count, by: size) {
+      send(PBChunk.with { $0.data = Data(bytes[start...].prefix(size)) })
+    }
+    finishWithStatus()
+  }
+
   /// Repeats this incoming call on another connection, and passes the messages on in both directions. `request` is the
   /// call's only message, if that has been read already.
   ///

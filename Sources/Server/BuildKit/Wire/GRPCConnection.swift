@@ -31,6 +31,8 @@ public final class GRPCConnection {
       HTTP2Setting(parameter: .maxHeaderListSize, value: 1 << 20),
     ]
     configuration.maximumSequentialContinuationFrames = 64
+    // Go's gRPC pings all the time while it receives data, which the default limit takes for an attack.
+    configuration.controlFrameRateLimit.windowLength = .zero
     try? channel.pipeline.syncOperations.addHandler(
       NIOHTTP2Handler(mode: serve == nil ? .client : .server, connectionConfiguration: configuration))
     channel.pipeline.fireChannelActive()
