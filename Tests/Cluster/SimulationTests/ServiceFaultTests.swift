@@ -110,6 +110,21 @@ import World
     }
   }
 
+  @Test("a sender is reset by a virtual IP only once the service has another task") mutating func lastTask() throws {
+    try chaos("slow worker1 1s")
+    let request = lab.startCommand(["curl", "-s", "db"], at: try origin("web"))
+    lab.advance(by: .milliseconds(1_500))
+    try chaos("cut worker1")
+    lab.advance(by: .seconds(60))
+    #expect(!lab.hasResponseEnded(request))
+    let version = try lab.sendJSONRequest("GET", "/services/db", at: HostID(0)).json["Version"]["Index"].text
+    let anywhere: JSON = ["ContainerSpec": ["Image": "nginx"], "Networks": [["Target": "net"]]]
+    _ = try lab.sendJSONRequest(
+      "POST", "/services/db/update?version=" + version, ["Name": "db", "TaskTemplate": anywhere], at: HostID(0))
+    lab.advance(by: .minutes(3))
+    #expect(lab.hasResponseEnded(request))
+  }
+
   @Test(
     "a new connection to a lost node's task ends as on a real swarm",
     arguments: [("cut", 34), ("power-cut", 34), ("kill", 0)])

@@ -220,6 +220,8 @@ struct NetworkPath: Sendable, Equatable {
   var entrance: Hop?
   /// Whether the path goes through a node's load balancer, which drops idle connections.
   var isBalanced: Bool = false
+  /// The address at which the caller reaches that load balancer; nil in the routing mesh.
+  var virtualIP: IPv4Address?
   /// The services of the tasks at the two ends, as far as `World.serviceForPath` records them.
   var callingService: String?
   var answeringService: String?

@@ -109,17 +109,6 @@ extension World {
     }
   }
 
-  /// Returns whether an earlier SYN has resolved a task's address, which gossip has dropped since. The caller's kernel
-  /// uses that entry for about half a minute, and so for the SYNs up to the one at 15 s.
-  ///
-  /// Source: measured on a real 28.5.2 swarm, where such a connection failed after 38 s.
-  private func hasTargetInARPCache(_ flow: SimulatedConnection) -> Bool {
-    guard (1...4).contains(flow.synCount), flow.missed == nil, let host = flow.origin.host,
-      !plan.engine.behavesAsInFormat1
-    else { return false }
-    return self[host].engine.networks.contains { $0.hasSwarmAddresses && $0.subnet?.contains(flow.target.ip) == true }
-  }
-
   private mutating func handleBlockedSYN(_ id: SimulatedConnectionID, on networkPath: NetworkPath) {
     if isRejectedByFirewall(networkPath) {
       failConnection(id, with: .noRoute, at: now + oneWayLatency(of: networkPath) + oneWayLatency(of: networkPath))
@@ -319,15 +308,6 @@ extension World {
       return deliverNetworkEvent(to: end.recipient, event: .reset(end.socket), cause: 0)
     }
     sendWaitingSegments(on: id, fromClientSide: fromCaller)
-  }
-
-  /// Returns whether gossip has dropped a node behind the path's load balancer. That then forgets its connections to the
-  /// node's tasks, and answers their next packets with resets. Without a load balancer, a sender goes on waiting.
-  ///
-  /// Source: moby/moby `daemon/libnetwork/osl/namespace_linux.go` (`expire_nodest_conn`); measured, a real 28.5.2 swarm.
-  func hasBalancerDroppedPeer(on path: NetworkPath) -> Bool {
-    guard path.isBalanced || plan.engine.behavesAsInFormat1 else { return false }
-    return path.legs.contains { !traffic.gossip.isPeerConsideredAlive(by: $0.from, peer: $0.to, at: now) }
   }
 
   /// Delivers a network event to its recipient. If data arrives at a closed end of a connection, the other end is

@@ -227,8 +227,9 @@ extension World {
       }
       traffic.noteRoute(.choice(host, endpoint, among: rotation))
       let source = self[host].loadBalancerAddress(on: network) ?? address
+      let path = NetworkPath(isBalanced: true, virtualIP: target.ip)
       return routeToOverlayEndpoint(
-        endpoint, port: target.port, over: transport, from: source, on: host, pathSoFar: NetworkPath().balanced)
+        endpoint, port: target.port, over: transport, from: source, on: host, pathSoFar: path)
     }
     if target.ip == self[host].loadBalancerAddress(on: network) {
       return endRoute(.refused(NetworkPath()), because: .notListening(openPorts: []))

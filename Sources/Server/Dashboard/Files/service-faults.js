@@ -25,7 +25,8 @@ export function serviceFaultViews({ name }, faults) {
  * @param {DOMRect} frame
  */
 export function drawServiceFaults({ faults, services }, frame) {
-  patch(byId('service-faults'), faults.filter(fault => fault.services).map(fault => {
+  patch(byId('service-faults'), faults.map(fault => {
+    if (!fault.services) return null;
     const [near, far] = fault.services.map(name => runningChipAnchors(services.find(service => service.name === name), frame));
     if (near.length === 0 || far.length === 0) return null;
     const length = Math.min(Math.max(near.length, far.length), mostServiceFaultLines);
@@ -45,8 +46,8 @@ export function drawServiceFaults({ faults, services }, frame) {
  */
 function runningChipAnchors(service, frame) {
   const running = new Set(service?.tasks.filter(task => task.runs).map(task => task.id));
-  return [...byId('truth').querySelectorAll('[data-task]')]
-    .filter(chip => running.has(chip.getAttribute('data-key')))
+  return [...document.querySelectorAll('#truth [data-task]')]
+    .filter(chip => running.has(chip.getAttribute('data-key') ?? ''))
     .map(chip => chip.getBoundingClientRect())
     .filter(box => box.width > 0)
     .map(box => ({ x: box.x + box.width / 2 - frame.x, y: box.bottom - frame.y }));
