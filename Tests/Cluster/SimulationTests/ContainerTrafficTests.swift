@@ -58,7 +58,7 @@ import Testing
     #expect(try log(of: "client").includes("Address: " + prefix))
   }
 
-  @Test("only a load balancer resets a sender whose peer has lost power", arguments: ["dnsrr", "vip"])
+  @Test("a sender goes on waiting when its service's only task has lost power", arguments: ["dnsrr", "vip"])
   mutating func deadPeer(mode: String) throws {
     try createNetwork("net")
     try start("db", ["Image": "redis"], on: "worker", networks: ["net"], mode: mode)
@@ -66,7 +66,7 @@ import Testing
     #expect(try log(of: "client").includes("PONG"))
     _ = try lab.injectFault(["power-cut", "worker1"])
     lab.advance(by: .minutes(2))
-    #expect(lab.world.traffic.flows.count == (mode == "vip" ? 0 : 1))
+    #expect(lab.world.traffic.flows.count == 1)
   }
 
   @Test("a lossy link loses datagrams for good") mutating func lostDatagrams() throws {

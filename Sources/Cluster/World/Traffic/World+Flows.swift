@@ -300,7 +300,10 @@ extension World {
   mutating func retransmitSegments(on id: SimulatedConnectionID, fromClientSide fromCaller: Bool) {
     guard let flow = traffic.flows[id] else { return }
     traffic.flows.update(id) { $0[fromCaller].isResending = false }
-    if hasBalancerDroppedPeer(on: flow.path) || flow[fromCaller].resends > World.maxRetransmissions {
+    let isLost = hasBalancerDroppedPeer(on: flow.path) || flow[fromCaller].resends > World.maxRetransmissions
+    // A caller that is sending too must still get its own reset.
+    let isLeftToCaller = !fromCaller && flow.outbound.isResending && !plan.engine.behavesAsInFormat1
+    if isLost, !isLeftToCaller {
       let end = fromCaller ? flow.caller : flow.answerer
       recordRequestOutcome(on: id, connection: flow, as: .reset)
       traffic.flows[id] = nil
