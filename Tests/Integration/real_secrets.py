@@ -11,7 +11,7 @@ from dockerd import Dockerd, isolate
 from lab import Lab
 
 DOCKERFILE = """FROM busybox
-RUN mkdir -p /run /var /data && ln -s ../run /var/run && ln -s var/run /twice && ln -s /app/own /link
+RUN mkdir -p /run /var /data && ln -s ../run /var/run && ln -s var/run /twice && ln -s /app/own /var/link
 VOLUME /data
 """
 
@@ -44,7 +44,8 @@ def shared_files_keep_their_content() -> None:
     for source, mount, target in [
         (shared, "/app", "/app/own"),
         (shared, "/app/,readonly", "/bin/../app/own"),
-        (shared, "/app", "/link"),
+        # The link lies deeper than the folder, since Docker mounts targets of equal depth in any order.
+        (shared, "/app", "/var/link"),
         (shared, "/app", "/app/alias"),
         (own, "/etc/own", "/etc/own"),
         (shared, "/run/app", "/twice/app/own"),
