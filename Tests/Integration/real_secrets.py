@@ -41,15 +41,15 @@ def shared_files_keep_their_content() -> None:
     own = shared / "own"
     own.write_text("mine")
     (shared / "alias").symlink_to("/etc/elsewhere")
+    # Docker mounts targets of equal depth in any order, so a secret has a deeper one than the folder below it.
     for source, mount, target in [
         (shared, "/app", "/app/own"),
         (shared, "/app/,readonly", "/bin/../app/own"),
-        # The link lies deeper than the folder, since Docker mounts targets of equal depth in any order.
         (shared, "/app", "/var/link"),
         (shared, "/app", "/app/alias"),
         (own, "/etc/own", "/etc/own"),
         (shared, "/run/app", "/twice/app/own"),
-        (shared, "/var/run/secrets", "/run/secrets/own"),
+        (shared, "/twice/secrets", "/run/secrets/own"),
     ]:
         options = f"--mount type=bind,src={source},dst={mount} --secret src=word,target={target}"
         result = run_task(options, f"cat {target}")
