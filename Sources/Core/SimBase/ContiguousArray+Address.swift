@@ -4,9 +4,18 @@ extension ContiguousArray {
   ///
   /// The array must not be empty. The address is valid only while the array is alive and unchanged, which the caller
   /// ensures with `_fixLifetime`. In an `unsafeAddress` accessor the compiler ensures it.
-  @inline(__always)
-  var firstElementAddress: UnsafePointer<Element> {
-    // The closure returns a raw pointer because a typed one costs a metadata lookup in unspecialized code.
-    withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress.unsafelyUnwrapped) }.assumingMemoryBound(to: Element.self)
+  @inlinable @_transparent
+  var firstElementAddress: UnsafeRawPointer { withoutElementType.firstByteAddress }
+
+  /// The same storage, of which only the count and the address may be read. Neither depends on the element's type, for
+  /// whose metadata unspecialized code would otherwise search at every access.
+  @inlinable @_transparent
+  var withoutElementType: ContiguousArray<UInt8> { unsafeBitCast(self, to: ContiguousArray<UInt8>.self) }
+}
+
+extension ContiguousArray<UInt8> {
+  @inlinable @inline(__always)
+  var firstByteAddress: UnsafeRawPointer {
+    withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress.unsafelyUnwrapped) }
   }
 }

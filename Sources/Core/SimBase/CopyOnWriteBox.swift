@@ -5,19 +5,21 @@
 /// state contains no class of ours.
 public struct CopyOnWriteBox<Value: Sendable>: Sendable {
   /// The heap storage, which always holds exactly one element.
-  private var storage: ContiguousArray<Value>
+  @usableFromInline var storage: ContiguousArray<Value>
 
+  @inlinable
   public init(_ value: Value) { storage = [value] }
 
   /// The address of the value, for the `unsafeAddress` accessor of a property that forwards to this box. It is valid
   /// only while the box is alive and unchanged, which the compiler ensures in such an accessor.
-  @inline(__always)
-  public var address: UnsafePointer<Value> { storage.firstElementAddress }
+  @inlinable @inline(__always)
+  public var address: UnsafePointer<Value> { storage.firstElementAddress.assumingMemoryBound(to: Value.self) }
 
   /// The boxed value, read and mutated in place. A getter would copy it, and in unspecialized code a `_modify` accessor
   /// would allocate.
+  @inlinable
   public var value: Value {
-    unsafeAddress { storage.firstElementAddress }
+    unsafeAddress { address }
     unsafeMutableAddress {
       storage.withUnsafeMutableBufferPointer { UnsafeMutableRawPointer($0.baseAddress.unsafelyUnwrapped) }
         .assumingMemoryBound(to: Value.self)

@@ -3,28 +3,43 @@
 /// A state machine with many deadlines uses this to answer `nextDeadline` in O(1). Moved or cancelled entries stay in
 /// the heap until they reach the top, where they are dropped because their key has another deadline, or none.
 public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
-  private struct Entry: Sendable {
-    var instant: Instant
-    var key: Key
+  @usableFromInline struct Entry: Sendable {
+    @usableFromInline var instant: Instant
+    @usableFromInline var key: Key
+
+    @inlinable
+    init(instant: Instant, key: Key) {
+      self.instant = instant
+      self.key = key
+    }
   }
 
-  private var heap: [Entry] = []
-  private var live: [Key: Instant] = [:]
-  /// The earliest deadline, or nil while there is none. It is stored because it is read after every event.
-  public private(set) var nextDeadline: Instant?
+  @usableFromInline var heap: [Entry] = []
+  @usableFromInline var live: [Key: Instant] = [:]
+  /// Stored, because it is read after every event.
+  @usableFromInline var earliestInstant: Instant?
 
+  /// The earliest deadline, or nil while there is none.
+  @inlinable
+  public var nextDeadline: Instant? { earliestInstant }
+
+  @inlinable
   public init() {}
 
   /// How many keys have a deadline.
+  @inlinable
   public var count: Int { live.count }
 
   /// The earliest deadline and its key, or nil while there is none.
+  @inlinable
   public var first: (instant: Instant, key: Key)? { heap.first.map { ($0.instant, $0.key) } }
 
   /// The deadline of `key`, or nil.
+  @inlinable
   public subscript(key: Key) -> Instant? { live[key] }
 
   /// Sets or moves the deadline of `key`.
+  @inlinable
   public mutating func set(_ key: Key, to instant: Instant) {
     if live.updateValue(instant, forKey: key) == instant { return }
     push(Entry(instant: instant, key: key))
@@ -32,17 +47,20 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   }
 
   /// Removes the deadline of `key`, if the key has one.
+  @inlinable
   public mutating func cancel(_ key: Key) {
     if live.removeValue(forKey: key) != nil { dropStaleEntries() }
   }
 
+  @inlinable
   public mutating func removeAll() {
     heap.removeAll()
     live.removeAll()
-    nextDeadline = nil
+    earliestInstant = nil
   }
 
   /// Removes and returns the earliest deadline if it is at or before `now`; otherwise returns nil.
+  @inlinable
   public mutating func popFirst(upTo now: Instant) -> (instant: Instant, key: Key)? {
     guard let nextDeadline, nextDeadline <= now else { return nil }
     let top = heap[0]
@@ -52,18 +70,20 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   }
 
   /// Removes cancelled and superseded entries from the top of the heap, so that `first` is always a current deadline.
-  private mutating func dropStaleEntries() {
+  @inlinable
+  mutating func dropStaleEntries() {
     while !heap.isEmpty && live[heap[0].key] != heap[0].instant { removeTop() }
-    nextDeadline = heap.isEmpty ? nil : heap[0].instant
+    earliestInstant = heap.isEmpty ? nil : heap[0].instant
   }
 
-  @inline(__always)
-  private func precedes(_ a: Entry, _ b: Entry) -> Bool {
+  @inlinable @inline(__always)
+  func precedes(_ a: Entry, _ b: Entry) -> Bool {
     a.instant != b.instant ? a.instant < b.instant : a.key < b.key
   }
 
   /// Adds an entry and sifts it up to its place.
-  private mutating func push(_ entry: Entry) {
+  @inlinable
+  mutating func push(_ entry: Entry) {
     var child = heap.count
     heap.append(entry)
     while child > 0 {
@@ -76,7 +96,8 @@ public struct DeadlineHeap<Key: Hashable & Comparable & Sendable>: Sendable {
   }
 
   /// Replaces the top entry with the last one, and sifts that down to its place.
-  private mutating func removeTop() {
+  @inlinable
+  mutating func removeTop() {
     let last = heap.remove(at: heap.count - 1)
     if heap.isEmpty { return }
     var parent = 0

@@ -45,6 +45,7 @@ public struct ID<Tag>: Hashable, Comparable, Sendable {
   }
 
   /// Compares numerically, which matches the order of the text.
+  @inlinable
   public static func < (a: ID, b: ID) -> Bool { a.raw < b.raw }
 }
 

@@ -3,20 +3,27 @@
 /// A nested state machine appends to the outbox of the state machine that contains it. An outbox can be reused after it
 /// is drained.
 public struct Outbox<Order: Sendable>: Sendable {
-  /// The pending actions, oldest first.
-  public private(set) var actions: [Order] = []
+  @usableFromInline var pending: [Order] = []
 
+  /// The pending actions, oldest first.
+  @inlinable
+  public var actions: [Order] { pending }
+
+  @inlinable
   public init() {}
 
-  public var isEmpty: Bool { actions.isEmpty }
+  @inlinable
+  public var isEmpty: Bool { pending.isEmpty }
 
   /// Appends an action.
-  public mutating func post(_ action: Order) { actions.append(action) }
+  @inlinable
+  public mutating func post(_ action: Order) { pending.append(action) }
 
   /// Removes and returns all actions, oldest first.
+  @inlinable
   public mutating func drain() -> [Order] {
     let drained = actions
-    actions = []
+    pending = []
     return drained
   }
 }

@@ -5,41 +5,57 @@
 /// search.
 public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// A key and its value. They are stored together so that a chunk is one array, and copying it retains one reference.
-  fileprivate struct Entry: Sendable {
-    let key: Key
-    var value: Value
+  @usableFromInline struct Entry: Sendable {
+    @usableFromInline let key: Key
+    @usableFromInline var value: Value
+
+    @inlinable
+    init(key: Key, value: Value) {
+      self.key = key
+      self.value = value
+    }
   }
 
-  fileprivate typealias Chunk = ContiguousArray<Entry>
+  @usableFromInline typealias Chunk = ContiguousArray<Entry>
 
   /// Invariant: no chunk is empty; keys ascend within a chunk and from chunk to chunk.
-  private var chunks: ContiguousArray<Chunk> = []
+  @usableFromInline var chunks: ContiguousArray<Chunk> = []
+  @usableFromInline var entryCount: Int = 0
+
   /// How many entries there are.
-  public private(set) var count = 0
+  @inlinable
+  public var count: Int { entryCount }
 
-  private static var chunkLimit: Int { 32 }
+  @inlinable
+  static var chunkLimit: Int { 32 }
 
+  @inlinable
   public init() {}
 
   /// Creates a map from pairs; a later pair replaces an earlier one with the same key.
+  @inlinable
   public init(_ pairs: some Sequence<(Key, Value)>) {
     for (key, value) in pairs { self[key] = value }
   }
 
   /// Whether there are no entries.
+  @inlinable
   public var isEmpty: Bool { count == 0 }
 
   /// The entry with the smallest key.
+  @inlinable
   public var first: (key: Key, value: Value)? {
     isEmpty ? nil : (chunks[0][0].key, chunks[0][0].value)
   }
 
   /// The entry with the largest key.
+  @inlinable
   public var last: (key: Key, value: Value)? {
     (chunks.last?.last).map { ($0.key, $0.value) }
   }
 
   /// The value of `key`; nil where there is none. Setting nil removes the entry.
+  @inlinable
   public subscript(key: Key) -> Value? {
     get {
       defer { _fixLifetime(chunks) }
@@ -60,6 +76,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   }
 
   /// Reads part of a value without copying the whole value, which `map[key]?.part` would do.
+  @inlinable
   public func read<Result>(_ key: Key, _ body: (borrowing Value) -> Result?) -> Result? {
     defer { _fixLifetime(chunks) }
     guard let value = findValue(key) else { return nil }
@@ -69,6 +86,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   /// Accesses the value of an existing key in place. Traps if the key is missing.
   ///
   /// The value is borrowed, not copied, so reading one field of a large value changes no reference count.
+  @inlinable
   public subscript(existing key: Key) -> Value {
     unsafeAddress {
       guard let value = findValue(key) else { preconditionFailure("no entry for \(key)") }
@@ -82,6 +100,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   }
 
   /// Accesses the value of `key` in place. Mutating a missing key first inserts `initial`.
+  @inlinable
   public subscript(key: Key, default initial: @autoclosure () -> Value) -> Value {
     get { self[key] ?? initial() }
     _modify {
@@ -96,16 +115,19 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
 
   /// Mutates the value of `key` in place and returns the result of `body`; nil if the key is missing.
   @discardableResult
+  @inlinable
   public mutating func update<Result>(_ key: Key, _ body: (inout Value) -> Result) -> Result? {
     let position = locateKey(key)
     return position.found ? body(&chunks[position.chunk][position.index].value) : nil
   }
 
   /// Whether there is an entry for `key`.
+  @inlinable
   public func contains(_ key: Key) -> Bool { locateKey(key).found }
 
   /// Removes the entry for `key` and returns its value; nil if the key is missing.
   @discardableResult
+  @inlinable
   public mutating func removeValue(_ key: Key) -> Value? {
     let position = locateKey(key)
     if !position.found { return nil }
@@ -114,12 +136,14 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     return value
   }
 
+  @inlinable
   public mutating func removeAll() {
     chunks = []
-    count = 0
+    entryCount = 0
   }
 
   /// The keys, ascending.
+  @inlinable
   public var keys: [Key] {
     var keys: [Key] = []
     keys.reserveCapacity(count)
@@ -128,6 +152,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   }
 
   /// The values in the order of their keys.
+  @inlinable
   public var values: [Value] {
     var values: [Value] = []
     values.reserveCapacity(count)
@@ -136,62 +161,83 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
   }
 
   /// Returns the entries whose keys are at least `key`, in ascending order, for prefix scans.
+  @inlinable
   public func entries(from key: Key) -> Entries {
     let position = locateKey(key)
     return Entries(table: self, chunk: position.chunk, index: position.index)
   }
 
   /// Calls `body` with the address of each entry, in key order.
-  @inline(__always)
-  private func forEachEntry(_ body: (UnsafePointer<Entry>) -> Void) {
+  @inlinable @inline(__always)
+  func forEachEntry(_ body: (UnsafePointer<Entry>) -> Void) {
     defer { _fixLifetime(chunks) }
     for chunk in chunks {
-      let entries = chunk.firstElementAddress
+      let entries = chunk.firstElementAddress.assumingMemoryBound(to: Entry.self)
       for index in 0..<chunk.count { body(entries + index) }
     }
   }
 
   /// Returns the address of the value of `key`, or nil if there is none. The caller must keep `chunks` alive and
   /// unchanged while it uses the address.
-  @inline(__always)
-  private func findValue(_ key: Key) -> UnsafePointer<Value>? {
+  @inlinable @inline(__always)
+  func findValue(_ key: Key) -> UnsafePointer<Value>? {
     let position = locateKey(key)
     if !position.found { return nil }
-    let entry = UnsafeMutablePointer(
-      mutating: chunks.firstElementAddress[position.chunk].firstElementAddress + position.index)
-    // Only an `inout` argument is passed in place; nothing is written.
-    return withUnsafePointer(to: &entry.pointee.value) { UnsafeRawPointer($0) }.assumingMemoryBound(to: Value.self)
+    let entries = storageOfChunk(position.chunk).firstByteAddress
+    return (entries + position.index &* Self.entryStride + Self.valueOffset).assumingMemoryBound(to: Value.self)
   }
 
   /// Returns the position of `key`, or the position at which it would be inserted. It reads through addresses, so that
   /// comparing a key does not copy its value.
-  private func locateKey(_ key: Key) -> (chunk: Int, index: Int, found: Bool) {
+  @inlinable
+  func locateKey(_ key: Key) -> (chunk: Int, index: Int, found: Bool) {
     if isEmpty { return (0, 0, false) }
     defer { _fixLifetime(chunks) }
-    let list = chunks.firstElementAddress
     var low = 0
-    var high = chunks.count - 1
+    var high = chunks.withoutElementType.count - 1
     // The last chunk whose first key is not above `key`; the first chunk if there is none.
     while low < high {
       let middle = (low + high + 1) / 2
-      if key < list[middle].firstElementAddress.pointee.key { high = middle - 1 } else { low = middle }
+      let firstKey = storageOfChunk(middle).firstByteAddress.assumingMemoryBound(to: Key.self)
+      if key < firstKey.pointee { high = middle - 1 } else { low = middle }
     }
     let chunk = low
-    let entries = list[chunk].firstElementAddress
-    let end = list[chunk].count
+    let entries = storageOfChunk(chunk).firstByteAddress
+    let end = storageOfChunk(chunk).count
+    let stride = Self.entryStride
     low = 0
     high = end
     while low < high {
       let middle = (low + high) / 2
-      if entries[middle].key < key { low = middle + 1 } else { high = middle }
+      let middleKey = (entries + middle &* stride).assumingMemoryBound(to: Key.self)
+      if middleKey.pointee < key { low = middle + 1 } else { high = middle }
     }
-    return (chunk, low, low < end && entries[low].key == key)
+    return (chunk, low, low < end && (entries + low &* stride).assumingMemoryBound(to: Key.self).pointee == key)
   }
 
-  private mutating func insert(key: Key, value: Value, chunk: Int, index: Int) {
+  // Reads do not name the types `Chunk` and `Entry`. In the quick build most maps are not specialized, and the search
+  // for those types' metadata would cost more than the search for the key. `insert` checks the computed layout.
+
+  @inlinable @_transparent
+  func storageOfChunk(_ chunk: Int) -> ContiguousArray<UInt8> {
+    chunks.firstElementAddress.assumingMemoryBound(to: ContiguousArray<UInt8>.self)[chunk]
+  }
+
+  @inlinable @_transparent
+  static var valueOffset: Int { MemoryLayout<Key>.size.roundedUp(toPowerOfTwo: MemoryLayout<Value>.alignment) }
+
+  @inlinable @_transparent
+  static var entryStride: Int {
+    let alignment = Swift.max(MemoryLayout<Key>.alignment, MemoryLayout<Value>.alignment)
+    return Swift.max(1, (valueOffset + MemoryLayout<Value>.size).roundedUp(toPowerOfTwo: alignment))
+  }
+
+  @inlinable
+  mutating func insert(key: Key, value: Value, chunk: Int, index: Int) {
+    precondition(MemoryLayout<Entry>.size == Self.valueOffset + MemoryLayout<Value>.size, "unexpected layout")
     let entry = Entry(key: key, value: value)
-    count += 1
-    if chunks.isEmpty {
+    entryCount += 1
+    if entryCount == 1 {
       chunks.append([entry])
       return
     }
@@ -218,8 +264,9 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
     }
   }
 
-  private mutating func remove(chunk: Int, index: Int) {
-    count -= 1
+  @inlinable
+  mutating func remove(chunk: Int, index: Int) {
+    entryCount -= 1
     if chunks[chunk].count == 1 {
       chunks.remove(at: chunk)
     } else {
@@ -234,6 +281,7 @@ extension SortedMap {
   /// may also be reported.
   ///
   /// Chunks that both maps still share are skipped, so the cost depends on how much changed.
+  @inlinable
   public func forEachChange(since old: SortedMap, _ body: (_ key: Key, _ old: Value?, _ new: Value?) -> Void) {
     if sharesStorage(with: old) { return }
     let places = SortedMap.storageAddresses(of: chunks)
@@ -249,42 +297,48 @@ extension SortedMap {
   }
 
   /// Returns whether both maps still share storage: one is a copy of the other and neither was modified since.
+  @inlinable
   public func sharesStorage(with other: SortedMap) -> Bool {
     SortedMap.storageAddress(of: chunks) == SortedMap.storageAddress(of: other.chunks)
   }
 
-  private static func storageAddresses(of chunks: ContiguousArray<Chunk>) -> [UnsafeRawPointer?] {
+  @inlinable
+  static func storageAddresses(of chunks: ContiguousArray<Chunk>) -> [UnsafeRawPointer?] {
     chunks.map { storageAddress(of: $0) }
   }
 
   /// Returns the address of an array's storage. Two live arrays have the same address only if they share storage.
-  private static func storageAddress<Element>(of list: ContiguousArray<Element>) -> UnsafeRawPointer? {
+  @inlinable
+  static func storageAddress<Element>(of list: ContiguousArray<Element>) -> UnsafeRawPointer? {
     list.withUnsafeBufferPointer { UnsafeRawPointer($0.baseAddress) }
   }
 }
 
 extension SortedMap: Sequence {
   /// The entries in the order of their keys.
+  @inlinable
   public func makeIterator() -> Entries { Entries(table: self, chunk: 0, index: 0) }
 
   /// An iterator over the entries in key order.
   public struct Entries: Sequence, IteratorProtocol {
-    private let chunks: ContiguousArray<Chunk>
-    private var chunk: Int
-    private var index: Int
+    @usableFromInline let chunks: ContiguousArray<Chunk>
+    @usableFromInline var chunk: Int
+    @usableFromInline var index: Int
 
-    fileprivate init(table: SortedMap, chunk: Int, index: Int) {
+    @inlinable
+    init(table: SortedMap, chunk: Int, index: Int) {
       chunks = table.chunks
       self.chunk = chunk
       self.index = index
     }
 
     /// The next entry, or nil after the last.
+    @inlinable
     public mutating func next() -> (key: Key, value: Value)? {
       while chunk < chunks.count {
         if index < chunks[chunk].count {
           defer { _fixLifetime(chunks) }
-          let entry = chunks[chunk].firstElementAddress + index
+          let entry = chunks[chunk].firstElementAddress.assumingMemoryBound(to: Entry.self) + index
           index += 1
           return (entry.pointee.key, entry.pointee.value)
         }
@@ -297,11 +351,13 @@ extension SortedMap: Sequence {
 }
 
 extension SortedMap: ExpressibleByDictionaryLiteral {
+  @inlinable
   public init(dictionaryLiteral elements: (Key, Value)...) { self.init(elements) }
 }
 
 extension SortedMap: Equatable where Value: Equatable {
   /// Returns whether both maps have the same keys and values.
+  @inlinable
   public static func == (a: SortedMap, b: SortedMap) -> Bool {
     a.count == b.count
       && (a.sharesStorage(with: b) || zip(a, b).allSatisfy { $0.key == $1.key && $0.value == $1.value })
@@ -309,8 +365,15 @@ extension SortedMap: Equatable where Value: Equatable {
 }
 
 extension SortedMap: Hashable where Key: Hashable, Value: Hashable {
+  @inlinable
   public func hash(into hasher: inout Hasher) {
     hasher.combine(keys)
     hasher.combine(values)
   }
+}
+
+extension Int {
+  /// Rounds up to a multiple of `alignment`.
+  @inlinable
+  func roundedUp(toPowerOfTwo alignment: Int) -> Int { (self + alignment - 1) & -alignment }
 }

@@ -15,26 +15,38 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
     public var cause: UInt64
     public var event: Event
 
-    @inline(__always)
-    fileprivate func isDue(before other: Entry) -> Bool {
+    @inlinable
+    init(instant: Int64, sequence: UInt64, cause: UInt64, event: Event) {
+      self.instant = instant
+      self.sequence = sequence
+      self.cause = cause
+      self.event = event
+    }
+
+    @inlinable @inline(__always)
+    func isDue(before other: Entry) -> Bool {
       instant != other.instant ? instant < other.instant : sequence < other.sequence
     }
   }
 
   /// A 4-ary min-heap of events. It is shallower than a binary heap, and the children of a node share a cache line.
-  private var heap: [Entry] = []
-  private var lastSequence: UInt64 = 0
+  @usableFromInline var heap: [Entry] = []
+  @usableFromInline var lastSequence: UInt64 = 0
 
+  @inlinable
   public init() {}
 
   /// The number of pending events.
+  @inlinable
   public var count: Int { heap.count }
 
   /// The time of the next event; nil if the queue is empty.
+  @inlinable
   public var nextInstant: Instant? { heap.isEmpty ? nil : Instant(nanoseconds: heap[0].instant) }
 
   /// Schedules an event and returns its number.
   @discardableResult
+  @inlinable
   public mutating func schedule(_ event: Event, at instant: Instant, causedBy cause: UInt64) -> UInt64 {
     lastSequence += 1
     let entry = Entry(instant: instant.nanoseconds, sequence: lastSequence, cause: cause, event: event)
@@ -51,6 +63,7 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
   }
 
   /// Removes and returns the next event if it is due at or before `limit`.
+  @inlinable
   public mutating func popFirst(upTo limit: Instant) -> Entry? {
     if heap.isEmpty || heap[0].instant > limit.nanoseconds { return nil }
     let top = heap[0]
@@ -60,17 +73,22 @@ public struct EventQueue<Event: BitwiseCopyable & Sendable>: Sendable {
   }
 
   /// Overwrites the top of the heap with `entry`, and sifts it down to its place.
-  private mutating func replaceTop(with entry: Entry) {
-    var parent = 0
-    while 4 * parent + 1 < heap.count {
-      var least = 4 * parent + 1
-      for child in least + 1..<Swift.min(least + 4, heap.count) where heap[child].isDue(before: heap[least]) {
-        least = child
+  @inlinable
+  mutating func replaceTop(with entry: Entry) {
+    // In unspecialized code, each write to the array would look up its type.
+    heap.withUnsafeMutableBufferPointer { buffer in
+      let (heap, count) = (buffer.baseAddress.unsafelyUnwrapped, buffer.count)
+      var parent = 0
+      while 4 * parent + 1 < count {
+        var least = 4 * parent + 1
+        for child in least + 1..<Swift.min(least + 4, count) where heap[child].isDue(before: heap[least]) {
+          least = child
+        }
+        if !heap[least].isDue(before: entry) { break }
+        heap[parent] = heap[least]
+        parent = least
       }
-      if !heap[least].isDue(before: entry) { break }
-      heap[parent] = heap[least]
-      parent = least
+      heap[parent] = entry
     }
-    heap[parent] = entry
   }
 }

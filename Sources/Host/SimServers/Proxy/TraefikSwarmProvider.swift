@@ -113,7 +113,7 @@ struct TraefikSwarmProvider: Hashable, Sendable {
       out.post(.write(.output, Array(log.utf8)))
       return nil
     }
-    if appliedResponses == [listed, response.body] { return nil }
+    if appliedResponses.elementsEqual([listed, response.body], by: { $0.elementsEqual($1) }) { return nil }
     let loggedBefore = out.actions.count
     let tasks = (try? JSON.parse(response.body))?.array?.filter { $0["Status"]["State"] == "running" } ?? []
     var labels: [TraefikSettings] = []
