@@ -146,9 +146,7 @@ package struct ReplicaCounter {
 
 extension World {
   fileprivate func isResponsive(_ host: HostID, from observer: HostID) -> Bool {
-    // The quick build would copy the world for each `&&`.
-    guard self[host].isUp, !isFrozen(host) else { return false }
-    return canExchangePackets(between: observer, and: host)
+    self[host].isUp && !isFrozen(host) && canExchangePackets(between: observer, and: host)
   }
 
   /// Whether some manager could gather enough votes, even if the election has not ended.
@@ -161,8 +159,8 @@ extension World {
 
   fileprivate func leaderWithQuorum(reachableFrom observer: HostID) -> HostID? {
     for leader in leaders where isResponsive(leader, from: observer) {
-      var missingVotes = self[leader].raftMemberCount / 2 + 1
-      for host in hosts where self[host].isManager {
+      var missingVotes = summary(of: leader).raftMemberCount / 2 + 1
+      for host in hosts where summary(of: host).isManager {
         if isResponsive(host, from: leader) { missingVotes -= 1 }
         if missingVotes == 0 { return leader }
       }

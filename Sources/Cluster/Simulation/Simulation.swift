@@ -295,8 +295,8 @@ public struct Simulation: Sendable {
   /// Moves the pending response parts into their requests' buffers. Returns whether there were any.
   @discardableResult
   public mutating func tryBufferPendingResponseParts() -> Bool {
-    let outputs = drainResponseParts()
-    for output in outputs { streams.update(output.request) { $0.append(output) } }
-    return !outputs.isEmpty
+    guard world.hasResponseParts else { return false }
+    for output in drainResponseParts() { streams.update(output.request) { $0.append(output) } }
+    return true
   }
 }

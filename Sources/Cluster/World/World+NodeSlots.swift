@@ -27,9 +27,14 @@ extension World {
     }
 
     /// Reads a node's engine in place. Code that runs at every event uses this, because `self[host].engine` copies the
-    /// world and the node in the quick build.
+    /// node in the quick build.
     subscript(engineOf host: HostID) -> Engine {
       unsafeAddress { SwarmNode.addressOfEngine(in: address(ofNode: host)) }
+    }
+
+    func summary(of host: HostID) -> NodeSummary {
+      defer { _fixLifetime(places) }
+      return NodeSummary(ofNodeAt: address(ofNode: host))
     }
 
     /// Returns the address of a node in its box, for an `unsafeAddress` accessor.

@@ -6,11 +6,7 @@ import SimKernel
 /// network directly gives the same answers for all pairs of machines at once.
 extension World {
   /// Whether anything at all hinders traffic between machines.
-  package var mayHinderTraffic: Bool {
-    // This runs at every event, and the quick build would copy the world for `||`.
-    if !faults.active.isEmpty { return true }
-    return !traffic.addressProblems.isEmpty
-  }
+  package var mayHinderTraffic: Bool { !faults.active.isEmpty || !traffic.addressProblems.isEmpty }
 
   package func hasLink(_ host: HostID) -> Bool { network.canExchangePackets(between: host, and: laptop) }
 

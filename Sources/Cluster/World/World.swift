@@ -113,6 +113,7 @@ public struct World: Sendable {
   private var hasher = TraceHasher()
   /// A second hash of the simulation's inputs. It covers the input fields that the main trace hash, `hasher`, omits.
   private var inputHasher: TraceHasher = TraceHasher()
+  private let passByAddress: PassByAddress = PassByAddress()
 
   /// Creates a world of freshly booted machines: new ones that are in no swarm, or those of a persisted world.
   ///
@@ -229,6 +230,7 @@ public struct World: Sendable {
   public func node(_ host: HostID) -> SwarmNode { nodeSlots[host].node }
   /// Gives read-only access to a node without copying it.
   public subscript(host: HostID) -> SwarmNode { unsafeAddress { nodeSlots.address(ofNode: host) } }
+  package func summary(of host: HostID) -> NodeSummary { nodeSlots.summary(of: host) }
   /// Returns a counter that changes with a node's containers; nil if the node is down.
   package func containerRevision(of host: HostID) -> UInt64? {
     self[host].isUp ? nodeSlots[engineOf: host].containerRevision : nil
@@ -334,6 +336,8 @@ public struct World: Sendable {
     if handled < events && now < limit { now = limit }
     return handled
   }
+
+  package var hasResponseParts: Bool { !outputs.isEmpty }
 
   /// Removes and returns the pending outputs, in order.
   public mutating func drainResponseParts() -> [EngineResponsePart] {
@@ -459,12 +463,11 @@ public struct World: Sendable {
     touchedHost = host
     var out = Outbox<EngineResponsePart>()
     let now = now
-    let announcesForeignAddress = withNodeThenFlushSocketOperations(host) { slot in
+    withNodeThenFlushSocketOperations(host) { slot in
       body(&slot, now, &out)
       slot.resumeOpenRequests(at: now, into: &out)
-      // Outside this closure, the optimised build would copy the node to ask it.
-      return slot.node.announcesForeignAddress
     }
+    let announcesForeignAddress = nodeSlots.summary(of: host).announcesForeignAddress
     if !nodeSlots[engineOf: host].queues.registryCalls.isEmpty { answerRegistryCalls(from: host, into: &out) }
     if !nodeSlots[engineOf: host].queues.endpointEvents.isEmpty { applyEndpointEvents(of: host) }
     if !nodeSlots[engineOf: host].queues.changes.isEmpty { wakeProbes(afterChangesAt: host) }
@@ -492,12 +495,16 @@ public struct World: Sendable {
   @discardableResult
   mutating func withNodeThenFlushSocketOperations<Result>(_ host: HostID, _ body: (inout NodeSlot) -> Result) -> Result
   {
-    network.copyConnectionCounter(to: &nodeSlots[host].node.uplink)
-    if sharedCPU.revision > 0 { nodeSlots[host].node.synchronizeSharedCPU(with: &sharedCPU) }
-    let result = body(&nodeSlots[host])
-    nodeSlots[host].node.synchronizeSharedCPU(with: &sharedCPU)
-    network.performQueuedSocketOperations(&nodeSlots[host].node.uplink, of: host, at: now)
-    return result
+    // Each write access to a slot checks whether it is shared, so there is only one.
+    func run(on slot: inout NodeSlot) -> Result {
+      network.copyConnectionCounter(to: &slot.node.uplink)
+      if sharedCPU.revision > 0 { slot.node.synchronizeSharedCPU(with: &sharedCPU) }
+      let result = body(&slot)
+      slot.node.synchronizeSharedCPU(with: &sharedCPU)
+      network.performQueuedSocketOperations(&slot.node.uplink, of: host, at: now)
+      return result
+    }
+    return run(on: &nodeSlots[host])
   }
 
   mutating func scheduleWakeUp(of host: HostID, cause: UInt64) {
@@ -518,6 +525,7 @@ public struct World: Sendable {
   }
 
   private mutating func routeResponseParts(in out: inout Outbox<EngineResponsePart>) {
+    if out.isEmpty { return }
     for output in out.drain() {
       output.mix(into: &hasher)
       if output.isLast { hostsByRequest[output.request] = nil }

@@ -53,6 +53,7 @@ public struct SimNetwork<Message: Sendable>: Sendable {
   public var sharedAddresses: [String]?
   /// A log of sent messages for an observer. It is nil, and nothing is logged, unless the observer sets it.
   public var sentMessages: [SentMessage]?
+  private let passByAddress: PassByAddress = PassByAddress()
 
   /// The network events that have not yet been added to the simulation's event queue. After each call into the network,
   /// the simulation takes these events and clears the list.

@@ -71,7 +71,7 @@ extension World: FaultInjectableCluster {
 
   /// The current Raft leaders, excluding stale ones that are frozen or cut off and have not seen the newer term.
   public var leaders: [HostID] {
-    let leading = hosts.filter { [nodeSlots] in nodeSlots[$0].node.isLeading }
+    let leading = hosts.filter { nodeSlots.summary(of: $0).isLeading }
     if leading.count < 2 { return leading }
     func raftTerm(of host: HostID) -> UInt64 { self[host].raftStatus?.term ?? 0 }
     return leading.filter { host in

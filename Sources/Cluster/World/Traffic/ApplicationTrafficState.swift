@@ -72,6 +72,7 @@ struct ApplicationTrafficState: Sendable {
   var instantEvents: [(event: TrafficEvent, exchange: InstantExchange)] = []
   /// The recorder of the request that `explain` follows. Only a copy of a lab has one.
   var recorder: RequestRecorder?
+  private let passByAddress: PassByAddress = PassByAddress()
 
   init(rng: SeededRNG) {
     gossip = GossipModel(rng: rng.forked("gossip"))
@@ -119,14 +120,22 @@ enum SimulatedConnectionEnd: Hashable, Comparable, Sendable {
   /// simulation outputs.
   case caller(RequestID)
 
-  private var order: (Int, UInt64, Int, SocketID) {
+  private var order: (kind: Int, owner: UInt64, program: Int, socket: SocketID) {
     switch self {
     case .program(let host, let program, let socket): (0, UInt64(host.number), program.number, socket)
     case .hostCommand(let request, let socket): (1, request.number, 0, socket)
     case .caller(let request): (2, request.number, 0, .outgoing(0))
     }
   }
-  static func < (a: SimulatedConnectionEnd, b: SimulatedConnectionEnd) -> Bool { a.order < b.order }
+
+  /// Compares field by field, because the `<` of tuples is generic, and slow in the quick build.
+  static func < (a: SimulatedConnectionEnd, b: SimulatedConnectionEnd) -> Bool {
+    let (left, right) = (a.order, b.order)
+    if left.kind != right.kind { return left.kind < right.kind }
+    if left.owner != right.owner { return left.owner < right.owner }
+    if left.program != right.program { return left.program < right.program }
+    return left.socket < right.socket
+  }
 }
 
 /// A network event in transit to a program or an external client.

@@ -20,7 +20,7 @@ extension World {
 
   /// Updates the gossip if a node has just joined or left a swarm. Without a fault, there is no need to call this.
   mutating func updateGossipIfMembershipChanged(of host: HostID) {
-    let cluster = nodeSlots[host].node.clusterID
+    let cluster = nodeSlots.summary(of: host).clusterID
     guard cluster != traffic.clusters[host], self[host].isUp, cluster != nil || self[host].localState == .inactive,
       !self[host].engine.config.behavesAsInFormat1
     else { return }

@@ -58,7 +58,7 @@ extension World {
 
   /// Returns the UDP port on which a node's swarm carries overlay traffic.
   public func overlayPort(of host: HostID) -> UInt16 {
-    guard let cluster = self[host].clusterID else { return Self.defaultOverlayPort }
+    guard let cluster = nodeSlots.summary(of: host).clusterID else { return Self.defaultOverlayPort }
     return traffic.overlayPorts[cluster] ?? storedOverlayPort(of: cluster) ?? Self.defaultOverlayPort
   }
 
