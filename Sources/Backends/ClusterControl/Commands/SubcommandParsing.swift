@@ -29,7 +29,15 @@ extension ParsableCommand {
         "\(name) has no subcommand '\(second)'. It has \(verb.verbList). \(verb.suggestion(for: second))"
           + "See `swarmlab \(name) --help`.")
     }
+    if start == 0, inner.isEmpty, let command = verb.parseOwnArguments(Array(rest)) { return command }
     return try parseAsRoot(arguments)
+  }
+
+  /// Parses a verb's arguments without its root, which would build and validate the verb's options twice as often.
+  /// Returns nil for errors, help and the version, whose texts need the root.
+  private static func parseOwnArguments(_ arguments: [String]) -> (any ParsableCommand)? {
+    if arguments.contains("--version") { return nil }
+    return (try? parseAsRoot(arguments)) as? Self
   }
 
   package static var verbs: [any ParsableCommand.Type] { configuration.subcommands }
