@@ -15,6 +15,8 @@ quick_scratch=.build/quick
 
 # LLVM's SLP vectoriser takes up to a fifth of an optimised module's time, on the code that copies large structs.
 shared_flags='-Xswiftc -Xllvm -Xswiftc -vectorize-slp=false'
+# LLVM's verifier looks for bugs of the compiler, and clang leaves it out too.
+shared_flags="$shared_flags -Xswiftc -Xfrontend -Xswiftc -disable-llvm-verify"
 
 quick_flags=$shared_flags
 # Without single-module emission, each file gets its own copy of the code that copies a struct.
@@ -22,7 +24,14 @@ quick_flags=$shared_flags
 quick_flags="$quick_flags -Xswiftc -gnone"
 # Compiling whole modules saves minutes, but Swift Build fails if a flag asks for that.
 if [ "$build_system" = native ]; then
-  for flag in -wmo -disable-batch-mode -num-threads "$(getconf _NPROCESSORS_ONLN)" -no-emit-module-separately-wmo; do
-    quick_flags="$quick_flags -Xswiftc $flag"
-  done
+  core_count=${SWARMLAB_BUILD_CORES:-$(getconf _NPROCESSORS_ONLN)}
+  for flag in -wmo -disable-batch-mode -num-threads "$core_count"; do quick_flags="$quick_flags -Xswiftc $flag"; done
+  if [ "$core_count" -ge 4 ] && swift build --use-integrated-swift-driver --version >/dev/null 2>&1; then
+    # A module then waits only for the declarations of those that it imports, and not for their machine code.
+    quick_flags="$quick_flags --use-integrated-swift-driver -Xswiftc -emit-module-separately-wmo"
+    # SwiftPM would keep the paths of temporary lists of files in its plan.
+    quick_flags="$quick_flags -Xswiftc -driver-filelist-threshold=100000"
+  else
+    quick_flags="$quick_flags -Xswiftc -no-emit-module-separately-wmo"
+  fi
 fi

@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        command: [bash .ci/run, make -k test-release]
+        command: [.ci/run, make test-release]
     container:
       image: swift:6.3-bookworm
       # The tests of real containers start a Docker of their own.

@@ -1,4 +1,4 @@
-"""Prints what a lab costs with and without its page: `sh scripts/browser cost.py NODES closed|open|browser time|memory`.
+"""Prints what a lab costs with and without its page: `cost.py NODES closed|open|browser time|memory`.
 
 Three of the nodes are managers, each node has two tasks, ten requests come a second, and the leader is killed at the start.
 `time` is the processor's seconds in a minute, `memory` the bytes (PSS) after it: of the lab's server with the page `closed` or

@@ -1,4 +1,4 @@
-"""Takes the pictures of the README and the manual, with the commands that stand beside them: `make screenshots`."""
+"""Takes the pictures of the README and the manual, with the commands that stand beside them."""
 
 import io
 import os

@@ -1,7 +1,6 @@
 """Real containers, on a Docker that this script starts for itself.
 
     real.py BINARY test          goes through what they promise
-    real.py BINARY probe         only finds out whether a Docker can run here; if not, the status is 77
     real.py BINARY lab|plain     the seconds of `docker run -d` through a lab, or on the engine itself
 """
 
@@ -228,8 +227,6 @@ def start_seconds(node):
 isolate()
 binary, mode = sys.argv[1:]
 with Dockerd() as engine:
-    if mode == "probe":
-        sys.exit()
     before = belongings()
     lab = Lab(binary, "--workers", "2", "--engine", engine.host, "--containers", "real")
     try:

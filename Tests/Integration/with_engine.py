@@ -1,4 +1,4 @@
-"""with_engine.py COMMAND...: the part of scripts/with-engine that starts the engine."""
+"""with_engine.py COMMAND...: runs a command beside a Docker of its own, which $SWARMLAB_TEST_ENGINE names."""
 
 import os
 import subprocess

@@ -19,7 +19,7 @@ READERS: dict[str, Callable[[str], Facts]] = {
     "status": lambda _: {}, "text": facts.of_text, "json": facts.of_json, "lab": facts.of_lab_file,
 }
 DEADLINE_SECONDS = 600
-# scripts/with-engine sets this.
+# Tests/Integration/with_engine.py sets this.
 TEST_ENGINE = os.environ.get("SWARMLAB_TEST_ENGINE")
 REMOVE_LABS = 'for lab in $(ls "$SWARMLAB_HOME"); do swarmlab down --name "$lab"; done'
 

@@ -25,6 +25,6 @@ extension Benchmarks {
     .init(
       key: "page-" + scriptArguments.replacing(" ", with: "-"), summary: summary,
       unit: unit
-    ) { try readMeasurement(printedBy: "sh scripts/browser cost.py \(scriptArguments)") }
+    ) { try readMeasurement(printedBy: "sh scripts/with browser python -B Tests/Browser/cost.py \(scriptArguments)") }
   }
 }

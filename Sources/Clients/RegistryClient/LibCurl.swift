@@ -10,7 +10,7 @@ import SimBase
 
 /// One handle of the system's libcurl, which is loaded with `dlopen`. It keeps its connections between requests.
 ///
-/// `scripts/registry` checks the declarations here against libcurl's headers.
+/// `Tests/Integration/registry.py` checks the declarations here against libcurl's headers.
 package final class LibCurl {
   private enum Constant {
     static let CURLOPT_NOBODY: Int32 = 44

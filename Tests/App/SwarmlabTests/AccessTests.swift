@@ -16,7 +16,7 @@ import Testing
 
   @Test(
     "port 2375 accepts the lab's owner, and other users only with the flag that its error names",
-    .enabled(if: Command.requiresClients && getuid() == 0, "`make clients` runs it, as root"))
+    .enabled(if: Command.requiresClients && getuid() == 0, "`make run SUITE=clients` runs it, as root"))
   func otherUsers() throws {
     let result = try Command().script(
       """

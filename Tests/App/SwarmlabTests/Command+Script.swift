@@ -6,7 +6,7 @@ extension Command {
   static let repository = URL(fileURLWithPath: #filePath + "/../../../..").standardized.path
   static let path = ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
 
-  /// Set by `make clients`, which installs the outside programs that some tests need: none of them may be skipped then.
+  /// Set by the suite `clients`, which installs the outside programs that some tests need. None may be skipped then.
   static let requiresClients = ProcessInfo.processInfo.environment["SWARMLAB_REQUIRE_CLIENTS"] != nil
 
   static func has(_ program: String) -> Bool {

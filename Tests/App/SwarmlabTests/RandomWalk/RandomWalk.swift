@@ -15,7 +15,7 @@ struct RandomWalk {
   let managers: Int
   var actions: [WalkAction]
 
-  /// The binary under test: the quick build, unless `make walk` names another.
+  /// The binary under test: the quick build, unless `make run SUITE=walk` names another.
   private static let binary = ProcessInfo.processInfo.environment["WALK_BINARY"] ?? Command.binary
 
   private static let functions = ". '\(Command.repository)/Tests/Support/walk-functions.sh'"

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// `make test` takes two short walks. `make walk` sets WALK to the first seed, the last seed and the length of a walk.
+/// `make test` takes two short walks. The suite `walk` sets WALK to the first seed, the last seed and a walk's length.
 @Suite struct RandomWalkTests {
   private static let settings = (ProcessInfo.processInfo.environment["WALK"] ?? "1 2 60").split(separator: " ")
     .compactMap { UInt64($0) }
@@ -20,7 +20,7 @@ import Testing
       \(smallest.failure ?? "")
       These commands repeat it (\(smallest.performed.count) of \(outcome.performed.count) operations):
       \(smallest.script.joined(separator: "\n"))
-      The whole walk: make walk ARGS="\(seed) \(seed) \(length)"
+      The whole walk: make run SUITE=walk ARGS="\(seed) \(seed) \(length)"
       """)
   }
 

@@ -1,4 +1,4 @@
-"""Type-checks every module and test for arm64 macOS 15, on Linux: typecheck_macos.py DARWIN_HEADERS [MODULE...]
+"""Type-checks every module and test for arm64 macOS 15, on Linux: macos.py DARWIN_HEADERS [MODULE...]
 
 It assembles an approximate SDK from the given C headers and from the toolchain's own standard library interfaces,
 which carry Apple's availability annotations. That finds missing names, different C types, availability errors and
@@ -15,11 +15,12 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parent.parent
+ROOT = Path(__file__).resolve().parents[2]
 WORK = ROOT / ".build/macos"
 OWN_FOLDERS = ["Sources/*/*", "Tests/*/*Tests", "Tests/Support/*/"]
 OWN = {path.name: path for pattern in OWN_FOLDERS for path in ROOT.glob(pattern)}
-MODULES = {path.name: path for path in ROOT.glob(".build/checkouts/*/Sources/*")} | OWN
+CHECKOUTS = ROOT / ".build/quick/checkouts"
+MODULES = {path.name: path for path in CHECKOUTS.glob("*/Sources/*")} | OWN
 MODULES |= {"SystemPackage": MODULES["System"]}
 TOOLCHAIN = Path(json.loads(subprocess.check_output(["swiftc", "-print-target-info"]))["paths"]["runtimeResourcePath"])
 
@@ -39,7 +40,7 @@ DARWIN_OVERLAY = {
 # The dependencies' C modules whose types show in their Swift declarations. The others are left empty.
 VISIBLE_C_MODULES = {"CNIOAtomics", "CNIOLLHTTP", "_AtomicsShims"}
 # swift-system marks its declarations with versions of its own.
-SYSTEM_MANIFEST = (ROOT / ".build/checkouts/swift-system/Package.swift").read_text()
+SYSTEM_MANIFEST = (CHECKOUTS / "swift-system/Package.swift").read_text()
 SYSTEM_VERSIONS = [
     word
     for version in sorted(set(re.findall(r'Available\("([\d.]+)"', SYSTEM_MANIFEST)))
@@ -57,7 +58,7 @@ HIDDEN_DECLARATIONS = {
 # SwiftPM generates this for a target with resources.
 RESOURCE_ACCESSOR = "import Foundation\nextension Bundle { static var module: Bundle { .main } }\n"
 # The plugin CompileSidecar generates this.
-SIDECAR_PROGRAMS = "let amd64Program: [UInt8] = []\nlet arm64Program: [UInt8] = []\n"
+SIDECAR_PROGRAMS = 'let amd64Program: String = ""\nlet arm64Program: String = ""\n'
 DECLARATIONS_ONLY = ["-emit-module", "-experimental-skip-all-function-bodies", "-suppress-warnings"]
 
 
