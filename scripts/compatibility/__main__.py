@@ -22,7 +22,16 @@ from families import FAMILIES
 
 ROOT = FOLDER.parents[1]
 FILES = {file.stem: file for file in sorted(FOLDER.glob("corpus/*.txt"))}
-assert not FILES.keys() & FAMILIES.keys(), "a file of the corpus has the name of a family"
+GROUPS: dict[str, list[str]] = {
+    "simulated": [name for name in FILES if not corpus.needs_engine(name)],
+    "real": [name for name in FILES if corpus.needs_engine(name)],
+    "generated": list(FAMILIES),
+}
+NAMES = [*GROUPS, *FAMILIES, *FILES]
+assert len(set(NAMES)) == len(NAMES), "a file of the corpus has the name of a family or a group"
+# The exit status of a suite that cannot run on this machine.
+CANNOT_RUN = 77
+NO_ENGINE = "The uses of real containers were not run."
 
 
 def main() -> None:
@@ -33,6 +42,8 @@ def main() -> None:
         problems = [problem for result in results for problem in result]
     for problem in problems:
         print(problem)
+    if problems == [NO_ENGINE]:
+        sys.exit(CANNOT_RUN)
     sys.exit(1 if problems else 0)
 
 
@@ -75,14 +86,18 @@ def find_unused_verbs() -> list[str]:
 
 
 def run_families(options: argparse.Namespace) -> Iterator[str]:
+    if not options.families:
+        return
     releases = [release for release in options.releases if corpus.is_since(release, generated.FIRST_RELEASE)]
+    if not releases:
+        print(f"The generated uses are skipped, as they begin with {generated.FIRST_RELEASE}.")
+        return
+    if options.action == "check":
+        yield from generated.check(options.families, options.binary, releases, options.third)
+        return
     for family in options.families:
-        if not releases:
-            print(f"{family}: skipped, as generated uses begin with {generated.FIRST_RELEASE}")
-        elif options.action == "record":
+        if options.action == "record":
             generated.record(family, options.binary, options.release)
-        elif options.action == "check":
-            yield from generated.check(family, options.binary, releases, options.third)
         elif options.action == "compare":
             yield from generated.compare(family, options.binary, options.against, options.seeds)
         else:
@@ -103,26 +118,28 @@ def run_with_engine(options: argparse.Namespace) -> Iterator[str]:
     if options.release:
         command += ["--release", options.release]
     print(f"compatibility: starting an engine for {', '.join(names)}", flush=True)
-    if subprocess.call(["sh", ROOT / "scripts/with-engine", *command]):
+    status = subprocess.call([sys.executable, "-B", ROOT / "Tests/Integration/with_engine.py", *command])
+    if status == CANNOT_RUN:
+        # A missing or stale recording is an error even where no engine can run.
+        for name in names:
+            recordings.read_recording(FILES[name], options.releases[-1])
+        yield NO_ENGINE
+    elif status:
         yield "The uses of real containers have failed."
-        return
-    # A missing or stale recording is an error even where no engine can run.
-    for name in names:
-        recordings.read_recording(FILES[name], options.releases[-1])
 
 
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="compatibility", description=__doc__)
     parser.add_argument("action", choices=["record", "check", "compare", "replay"])
     parser.add_argument("binary", type=program_path)
-    parser.add_argument("names", nargs="*", help="files of the corpus, families, or `generated` (default: all)")
+    parser.add_argument("names", nargs="*", help=f"files of the corpus, families, or {', '.join(GROUPS)}")
     parser.add_argument("--release", choices=RELEASES, help="the release to record, or the only one to check against")
     parser.add_argument("--against", type=program_path, help="for compare: the earlier binary")
     parser.add_argument("--seeds", type=seed_range, help="for compare and replay: a seed, or FIRST-LAST")
     parser.add_argument("--third", action="store_true", help="for check: only the first third of each family")
     options = parser.parse_intermixed_args()
     takes_seeds = options.action in ("compare", "replay")
-    known = ["generated", *FAMILIES, *([] if takes_seeds else FILES)]
+    known = ["generated", *FAMILIES] if takes_seeds else NAMES
     names = options.names or known
     if not set(names) <= set(known):
         parser.error(f"{options.action} takes " + ", ".join(known))
@@ -132,8 +149,9 @@ def parse_options() -> argparse.Namespace:
         parser.error("compare and replay need --seeds, and the other actions take none")
     if (options.action == "compare") != bool(options.against):
         parser.error("compare needs --against, and the other actions take none")
-    options.files = [name for name in FILES if name in names]
-    options.families = [name for name in FAMILIES if name in names or "generated" in names]
+    chosen = {member for name in names for member in GROUPS.get(name, [name])}
+    options.files = [name for name in FILES if name in chosen]
+    options.families = [name for name in FAMILIES if name in chosen]
     options.releases = [options.release] if options.release else RELEASES
     return options
 

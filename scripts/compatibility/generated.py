@@ -1,4 +1,4 @@
-"""Runs generated uses, and finds the checks that a release passed and a build fails."""
+"""Runs generated uses, and finds the checks that a build fails."""
 import json
 import os
 import subprocess
@@ -8,9 +8,11 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 from pathlib import Path
 
+import known_failures
 import session
 from corpus import FOLDER
 from families import FAMILIES, generate
+from known_failures import KnownFailures
 from use import PASSED, Use, digest
 
 FIRST_RELEASE = "1.1.0"
@@ -25,6 +27,13 @@ class Outcome:
     use: Use
     pass_count: int
     output: str
+
+    @property
+    def failed_check(self) -> str | None:
+        return self.use.checks[self.pass_count] if self.pass_count < len(self.use.checks) else None
+
+    def is_among(self, known: KnownFailures) -> bool:
+        return self.failed_check is not None and known.get((self.use.family, self.use.seed)) == self.failed_check
 
 
 def run(use: Use, binary: Path) -> Outcome:
@@ -80,39 +89,77 @@ def read_recording(family: str, release: str) -> PassCounts:
     return {use.seed: counts[key] for key, use in uses.items()}
 
 
-def check(family: str, binary: Path, releases: list[str], only_third: bool = False) -> Iterator[str]:
-    last_seed = FAMILIES[family].last_seed // (3 if only_third else 1)
-    released = {
-        release: {seed: count for seed, count in read_recording(family, release).items() if seed <= last_seed}
-        for release in releases
-    }
-    return find_problems(family, binary, released)
+def read_best_counts(family: str, releases: list[str]) -> PassCounts:
+    recordings = [read_recording(family, release) for release in releases]
+    return {seed: max(recording[seed] for recording in recordings) for seed in recordings[0]}
+
+
+def check(families: list[str], binary: Path, releases: list[str], only_third: bool = False) -> Iterator[str]:
+    """Requires every check of every use, except the known failures."""
+    known = known_failures.read()
+    yield from known_failures.find_additions(known)
+    yield from find_false_entries(known, releases)
+    uses = [
+        generate(family, seed)
+        for family in families for seed in range(1, FAMILIES[family].last_seed // (3 if only_third else 1) + 1)
+    ]
+    outcomes = run_all(uses, binary)
+    problems = [problem for outcome in outcomes if (problem := judge(outcome, known, binary))]
+    yield from problems
+    finished_count = sum(outcome.failed_check is None for outcome in outcomes)
+    known_count = sum(outcome.is_among(known) for outcome in outcomes)
+    print(
+        f"Of {len(uses)} generated uses, {finished_count} pass every check, {known_count} fail as known, "
+        f"and {len(uses) - finished_count - known_count} fail otherwise.\n"
+        f"{known_failures.NAME} lists {len(known)} known failures in all.", flush=True)
+
+
+def find_false_entries(known: KnownFailures, releases: list[str]) -> Iterator[str]:
+    """A known failure must be a check of a recorded use, which no release has passed."""
+    best_counts = {family: read_best_counts(family, releases) for family in FAMILIES}
+    for family, pass_counts in best_counts.items():
+        if not any(pass_counts.values()):
+            yield f"No use of the family {family} succeeds on any release."
+    for (family, seed), name in known.items():
+        best_count = best_counts.get(family, {}).get(seed)
+        if best_count is None or name not in generate(family, seed).checks:
+            yield f'{known_failures.NAME}: {family} {seed} is no recorded use with a check "{name}".'
+        elif generate(family, seed).checks.index(name) < best_count:
+            yield f'{known_failures.NAME}: a release has passed "{name}" of {family} {seed}, so it must pass now.'
+
+
+def judge(outcome: Outcome, known: KnownFailures, binary: Path) -> str | None:
+    """Returns what is wrong with an outcome."""
+    use = outcome.use
+    listed_check = known.get((use.family, use.seed))
+    if outcome.failed_check == listed_check:
+        return None
+    if outcome.failed_check is None:
+        return f"{use.family} {use.seed} passes every check now. Remove it from {known_failures.NAME}."
+    if listed_check in use.checks[:outcome.pass_count]:
+        advice = f'Write "{outcome.failed_check}" in its place in {known_failures.NAME}.'
+        return f'{use.family} {use.seed} passes "{listed_check}" now. {advice}'
+    return describe_failure(outcome, binary)
 
 
 def compare(family: str, binary: Path, earlier_binary: Path, seeds: range) -> Iterator[str]:
-    outcomes = run_all([generate(family, seed) for seed in seeds], earlier_binary)
-    counts = {outcome.use.seed: outcome.pass_count for outcome in outcomes}
-    return find_problems(family, binary, {str(earlier_binary): counts})
+    """Finds the checks that an earlier binary passes and this one fails."""
+    uses = [generate(family, seed) for seed in seeds]
+    earlier_outcomes = run_all(uses, earlier_binary)
+    if not any(outcome.pass_count for outcome in earlier_outcomes):
+        yield f"No use of the family {family} succeeds on {earlier_binary}, so nothing is compared."
+        return
+    outcomes = run_all(uses, binary)
+    worse = [new for new, old in zip(outcomes, earlier_outcomes, strict=True) if new.pass_count < old.pass_count]
+    yield from (describe_failure(outcome, binary) for outcome in worse)
+    failed_count = sum(outcome.failed_check is not None for outcome in outcomes)
+    print(f"{family}: {failed_count} of {len(uses)} uses fail, {len(worse)} of them sooner than before.", flush=True)
 
 
-def find_problems(family: str, binary: Path, released: dict[str, PassCounts]) -> Iterator[str]:
-    for release, counts in released.items():
-        if not any(counts.values()):
-            yield f"No use of the family {family} succeeds on {release}, so nothing is compared."
-    seeds = {seed for counts in released.values() for seed, count in counts.items() if count}
-    broken_count = 0
-    for outcome in run_all([generate(family, seed) for seed in sorted(seeds)], binary):
-        better = [release for release, counts in released.items() if counts[outcome.use.seed] > outcome.pass_count]
-        if better:
-            broken_count += 1
-            yield describe_break(outcome, better, binary)
-    print(f"{family}: {len(seeds) - broken_count} of {len(seeds)} generated uses still work.", flush=True)
-
-
-def describe_break(outcome: Outcome, releases: list[str], binary: Path) -> str:
+def describe_failure(outcome: Outcome, binary: Path) -> str:
     use = outcome.use
     return "\n".join([
-        f'# {use.family} {use.seed}: "{use.checks[outcome.pass_count]}" passed on {" and ".join(releases)}, and fails.',
+        f'# {use.family} {use.seed}: "{outcome.failed_check}" fails.',
         "# " + "; ".join(f"{name}: {option}" for name, option in use.choices.items()),
         use.script + "# Its output ends with:",
         *(f"#   {line}" for line in outcome.output.splitlines()[-SHOWN_OUTPUT_LINES:]),
@@ -128,7 +175,6 @@ def replay_line(use: Use, binary: Path) -> str:
 def replay(family: str, binary: Path, seeds: range) -> Iterator[str]:
     """Prints each use's commands with their output, and returns the failed checks."""
     for outcome in run_all([generate(family, seed) for seed in seeds], binary):
-        use = outcome.use
         print(outcome.output)
-        if outcome.pass_count < len(use.checks):
-            yield f'{family} {use.seed}: "{use.checks[outcome.pass_count]}" fails.'
+        if outcome.failed_check is not None:
+            yield f'{family} {outcome.use.seed}: "{outcome.failed_check}" fails.'

@@ -1,9 +1,12 @@
 """Tests the rules of the check itself. It needs no swarmlab."""
+import subprocess
+import tempfile
 import unittest
 from pathlib import Path
 from unittest import mock
 
 import generated
+import known_failures
 import neighbours
 from differences import Correction
 from families import FAMILIES, Family, generate
@@ -47,11 +50,6 @@ class GeneratorTests(unittest.TestCase):
             for seed in range(100, 200):
                 self.assertTrue(generate(family, seed).checks)
 
-    def test_a_break_is_printed_with_its_script_and_replay(self) -> None:
-        [problem] = generated.find_problems("go", FAILING_BINARY, {"1.1.0": {1: 1, 2: 0}})
-        self.assertIn(generate("go", 1).script, problem)
-        self.assertIn(f"replay {FAILING_BINARY} go --seeds 1", problem)
-
     def test_a_family_that_never_succeeds_is_an_error(self) -> None:
         [problem] = generated.compare("go", FAILING_BINARY, FAILING_BINARY, range(1, 3))
         self.assertIn("No use of the family go succeeds", problem)
@@ -60,6 +58,53 @@ class GeneratorTests(unittest.TestCase):
         changed = Family(lambda use: use.check("other", "true"), FAMILIES["go"].last_seed)
         with mock.patch.dict(FAMILIES, go=changed), self.assertRaisesRegex(SystemExit, "record-release ARGS=go"):
             generated.read_recording("go", "1.2.0")
+
+
+class KnownFailureTests(unittest.TestCase):
+    def judge(self, pass_count: int, listed_check: str | None) -> str | None:
+        use = Use("go", 1)
+        for name in ("first", "second", "third"):
+            use.check(name, "true")
+        known = {("go", 1): listed_check} if listed_check else {}
+        return generated.judge(generated.Outcome(use, pass_count, ""), known, FAILING_BINARY)
+
+    def test_a_use_must_pass_every_check_or_fail_the_listed_one(self) -> None:
+        self.assertIsNone(self.judge(3, None))
+        self.assertIsNone(self.judge(1, "second"))
+        self.assertIn('"third" fails', self.judge(2, None) or "")
+        self.assertIn('"first" fails', self.judge(0, "second") or "")
+
+    def test_progress_must_be_written_into_the_list(self) -> None:
+        self.assertIn("Remove it", self.judge(3, "second") or "")
+        self.assertIn('Write "third"', self.judge(2, "second") or "")
+
+    def test_each_use_runs_and_a_failure_is_printed_with_its_script_and_replay(self) -> None:
+        with mock.patch.object(known_failures, "read", return_value={}):
+            problems = list(generated.check(["go"], FAILING_BINARY, ["1.2.0"]))
+        self.assertEqual(len(problems), FAMILIES["go"].last_seed)
+        self.assertIn(generate("go", 1).script, problems[0])
+        self.assertIn(f"replay {FAILING_BINARY} go --seeds 1", problems[0])
+
+    def test_a_check_that_a_release_passed_cannot_be_listed(self) -> None:
+        seed = next(seed for seed, count in generated.read_recording("go", "1.2.0").items() if count)
+        for entry, check, reason in [
+            (("go", seed), generate("go", seed).checks[0], "must pass now"),
+            (("go", seed), "absent", "no recorded use"), (("go", 999), "absent", "no recorded use"),
+            (("absent", 1), "absent", "no recorded use"),
+        ]:
+            [problem] = generated.find_false_entries({entry: check}, ["1.2.0"])
+            self.assertIn(reason, problem)
+
+    def test_a_use_that_has_left_the_list_cannot_return_even_in_a_commit(self) -> None:
+        with tempfile.TemporaryDirectory() as name:
+            git = ["git", "-C", name, "-c", "user.name=test", "-c", "user.email=test"]
+            subprocess.run([*git, "init", "-q"], check=True)
+            for text in ("go 1: a\ngo 2: a\n", "go 1: a\n", "go 1: b\ngo 2: a\n"):
+                Path(name, known_failures.NAME).write_text(text)
+                subprocess.run([*git, "add", "."], check=True)
+                subprocess.run([*git, "commit", "-qm", "list"], check=True)
+            [problem] = known_failures.find_additions(known_failures.parse(text), Path(name))
+        self.assertIn("did not have go 2", problem)
 
 
 unittest.main(buffer=True, verbosity=0)
