@@ -29,6 +29,14 @@ struct WalkStep: Sendable, CustomStringConvertible {
 }
 
 @Suite struct MapTests {
+  @Test("every source file that a recipe of CONTRIBUTING.md names exists")
+  func recipes() throws {
+    let text = try #require(Repository.text("CONTRIBUTING.md"))
+    let files = text.matches(of: /`(\w+\/[^`]+\.swift)`/).map { String($0.1) }
+    #expect(files.count > 15)
+    #expect(files.filter { Repository.text("Sources/" + $0) == nil } == [])
+  }
+
   @Test("the documented source tour has all its steps, and each names files")
   func steps() {
     #expect(WalkStep.all.count > 10, "the section was not found")
