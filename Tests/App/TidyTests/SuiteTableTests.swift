@@ -70,7 +70,7 @@ import Testing
   func readersOfTheManual() {
     let readers = Repository.files(["Tests"], [".swift"]).filter { file in
       let lines = file.lines.filter { $0.contains("docs/") && !$0.trimmed.hasPrefix("//") }
-      return lines.contains { $0.contains(".md\"") || $0.contains("repository") }
+      return lines.contains { $0.contains(".md\"") || $0.contains("repository + \"/docs/") }
     }
     let outsideTidy = readers.filter { !$0.path.contains("/TidyTests/") }
     let names = Set(outsideTidy.map { ($0.path as NSString).lastPathComponent })
