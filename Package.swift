@@ -22,6 +22,9 @@ let standard: [SwiftSetting] =
 /// For the modules that buy the most speed per second of build time: these are optimised in the quick build too.
 let alwaysOptimised: [SwiftSetting] = standard + [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
+/// For an optimised module whose users are not, and so inline nothing. They can then start before it is compiled.
+let optimisedOnItsOwn: [SwiftSetting] = alwaysOptimised + [.unsafeFlags(["-disable-cmo"], .when(configuration: .debug))]
+
 /// The quick build writes no index, but SwiftPM needs one of the test modules.
 let indexing: [SwiftSetting] =
   testBuild.map { [.unsafeFlags(["-index-store-path", $0 + "/index/store", "-index-ignore-system-modules"])] } ?? []
@@ -95,7 +98,7 @@ let package = Package(
     module("Swarm", "ServiceReading", ["ImageCatalog", "SwarmModel"]),
 
     module("Cluster", "Builder", ["Archives", "Workloads"]),
-    module("Cluster", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"], settings: alwaysOptimised),
+    module("Cluster", "SwarmNode", ["Raft", "SimKernel", "SwarmManager", "SwarmWorker"], settings: optimisedOnItsOwn),
     module("Cluster", "EngineAPI", ["Builder", "SwarmNode"]),
     module("Cluster", "World", ["Dataplane", "EngineAPI"]),
     module("Cluster", "Invariants", ["World"]),

@@ -25,8 +25,9 @@ BUILT_SOURCES = ROOT / ".build/quick/debug/swarmlab.sources"
 
 # The flags that ask the compiler's driver for outputs, each with the number of its values.
 OUTPUT_FLAGS: dict[str, int] = {
-    "-incremental": 0, "-enable-batch-mode": 0, "-serialize-diagnostics": 0, "-parseable-output": 0,
-    "-emit-objc-header": 0, "-emit-objc-header-path": 1, "-num-threads": 1,
+    "-c": 0, "-incremental": 0, "-enable-batch-mode": 0, "-serialize-diagnostics": 0, "-parseable-output": 0,
+    "-emit-objc-header": 0, "-emit-objc-header-path": 1, "-num-threads": 1, "-driver-use-frontend-path": 1,
+    "-emit-module-separately-wmo": 0,
 }
 DECLARATIONS_ONLY: list[str] = [
     "-emit-module", "-no-emit-module-separately-wmo", "-suppress-warnings", "-no-warnings-as-errors", "-Onone",
@@ -81,18 +82,17 @@ def read_modules(built: dict[Path, bytes]) -> list[Module]:
     """Returns the modules under Sources, each after its dependencies."""
     plan = json.loads(PLAN.read_text())
     modules: list[Module] = []
-    for step in plan["swiftCommands"].values():
-        own = [Path(source) for source in step["sources"] if Path(source).is_relative_to(ROOT / "Sources")]
+    for name, (compiler, *arguments) in plan["swiftTargetScanArgs"].items():
+        sources = [argument for argument in arguments if argument.endswith(".swift")]
+        own = [source for source in sources if Path(source).is_relative_to(ROOT / "Sources")]
         if not own:
             continue
-        name = step["moduleName"]
-        generated = [source for source in step["sources"] if Path(source) not in own]
-        command = [step["executable"], "-module-name", name, "-I", str(WORK), "-I", step["importPath"]]
-        command += [*without_outputs(step["otherArguments"]), "-wmo", "-disable-batch-mode", *generated]
-        folder = Path(*own[0].relative_to(ROOT).parts[:3])
+        flags = without_outputs([argument for argument in arguments if argument not in own])
+        command = [compiler, "-I", str(WORK), *flags]
+        folder = Path(*Path(own[0]).relative_to(ROOT).parts[:3])
         before = {path: text for path, text in built.items() if path.parts[:3] == folder.parts}
         now = {path.relative_to(ROOT): path.read_bytes() for path in swift_files(ROOT / folder)}
-        output = Path(step["moduleOutputPath"])
+        output = PLAN.parent / f"Modules/{name}.swiftmodule"
         is_rebuilt = output.exists() and output.stat().st_mtime > PLAN.stat().st_mtime
         modules.append(Module(name, folder, command, set(plan["targetDependencyMap"][name]), before != now, is_rebuilt))
     return sorted(modules, key=lambda module: len(module.dependencies))
