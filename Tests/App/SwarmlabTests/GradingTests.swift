@@ -46,6 +46,45 @@ import Testing
     #expect(found == ["status 2"] + graded + ungraded)
   }
 
+  @Test(
+    "the deploying command shows where the project is",
+    arguments: [
+      ("cd app && sh run.sh", "app/run.sh", "run.sh"), ("(cd app; true); sh run.sh", "run.sh", "other.sh"),
+      ("./start", "start", "other"), ("sh app/run.sh", "App/Run.SH", "run.sh"),
+    ])
+  func deployingCommands(command: String, script: String, elsewhere: String) throws {
+    let found = try run(
+      """
+      put() { mkdir -p "$1/$(dirname "$2")"; printf '#!/bin/sh\\n%s\\n' "$start" >"$1/$2"; }
+      start='docker service create -d --name shop_web --replicas 2 nginx:alpine'
+      for root in plain wrapped/work beside/work; do put $root \(script); done
+      put missing \(elsewhere); touch plain/README beside/report.pdf missing/README
+      grade plain wrapped beside missing --run '\(command)'; rows
+      """)
+    let graded = ["plain", "wrapped", "beside"].map { "\"\($0)\",graded,3,4.5,3,0" }
+    #expect(found == ["status 2"] + graded + [#""missing",not graded,,4.5,,"#])
+  }
+
+  @Test("Compose's own file shows where the project is") func composeProject() throws {
+    let found = try run(
+      """
+      mkdir -p beside/work none; touch beside/report.pdf none/report.pdf
+      echo 'services: {web: {image: nginx:alpine, deploy: {replicas: 2}}}' >beside/work/docker-compose.yml
+      grade beside none --run 'docker compose config -q && docker service create -d --name shop_web --replicas 2 nginx'
+      rows
+      """)
+    #expect(found == ["status 2", #""beside",graded,3,4.5,3,0"#, #""none",not graded,,4.5,,"#])
+  }
+
+  @Test("nothing fails while an archive that may hold the project is unread") func unreadArchive() throws {
+    let found = try run(
+      """
+      project ann/draft 'docker service create -d --name shop_web --replicas 2 nginx:alpine'; echo rar >ann/final.rar
+      grade ann; rows; grep -c final.rar grades/grades.csv
+      """)
+    #expect(found == ["status 2", #""ann",incomplete,3,4.5,3,"#, "1"])
+  }
+
   @Test("a check of one line needs no else, and says what it found") func conditions() throws {
     let found = try run(
       """

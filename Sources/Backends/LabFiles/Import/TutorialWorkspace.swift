@@ -1,3 +1,4 @@
+import Compose
 import OSSupport
 import Shell
 import SimBase
@@ -13,7 +14,6 @@ struct TutorialWorkspace {
   }
 
   private static let home = "/root"
-  private static let composeFileNames = ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"]
 
   private let folder: TutorialFolder
   /// Where the tutorial expects its folder.
@@ -86,7 +86,7 @@ struct TutorialWorkspace {
     for (sign, name) in zip(words, words.dropFirst()) where sign == ">" { written[path(of: name)] = "" }
     if program == "docker", words.prefix(3).contains("build"), words[1] != "compose" { return followBuild(words) }
     let isCompose = program == "docker-compose" || words.starts(with: ["docker", "compose"])
-    let implied = isCompose && !words.contains("-f") ? Self.composeFileNames : []
+    let implied = isCompose && !words.contains("-f") ? ComposeFileLocator.names : []
     buildsImages = isCompose
     let hasFormedSwarm = formsSwarm
     for name in implied + words.flatMap(Self.possiblePaths) { use(name, from: directory) }

@@ -28,8 +28,8 @@ struct ComposeProjectOptions {
 /// Finds a project's Compose files, directory and environment variables.
 ///
 /// Source: compose-spec/compose-go `cli/options.go`; docker/compose `cmd/compose/compose.go` (`toProjectOptions`).
-struct ComposeFileLocator {
-  static let names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
+package struct ComposeFileLocator {
+  package static let names = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
   static let overrides = [
     "compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml",
   ]

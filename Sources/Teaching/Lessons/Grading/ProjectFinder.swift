@@ -17,24 +17,13 @@ struct ProjectFinder {
   private(set) var obstacles: [String] = []
   private var openedArchiveCount: Int = 0
 
-  static let defaultScripts: [String] = ["run.sh", "deploy.sh"]
   private static let mostArchives: Int = 8
   private static let unreadableExtensions: [String] = [".7z", ".rar", ".alz", ".egg"]
 
-  /// `command` is the one that deploys a project, if the assignment has any.
-  init(command: String?, codePage: CodePage?) {
+  init(markers: [String], codePage: CodePage?) {
+    self.markers = markers
     self.codePage = codePage
-    let words: [Substring]? = command?.split { $0.isWhitespace || ";&|<>()'\"=".contains($0) }
-    markers =
-      words?.filter { $0.wholeMatch(of: /(\.\/)?\w[\w\/.-]*\.[A-Za-z]+/) != nil }.map {
-        String($0.trimmingPrefix("./"))
-      }
-      ?? Self.defaultScripts
   }
-
-  /// Whether the command names a file by which a project can be known.
-  var canRecognise: Bool { !markers.isEmpty }
-  var markerNames: String { markers.joined(separator: " or ") }
 
   /// Returns the outermost projects. Copies with the same files count once.
   mutating func findProjects(in project: StudentProject, at place: String = "") -> [Find] {

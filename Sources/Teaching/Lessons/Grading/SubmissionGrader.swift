@@ -36,6 +36,7 @@ package final class SubmissionGrader {
   }
 
   private var settings: GradingSettings { assignment.document.grading }
+  private var markers: [String] { ProjectMarkers(command: settings.command).paths }
 
   private var options: LabRunner.Options {
     var options: LabRunner.Options = LabRunner.Options()
@@ -70,25 +71,41 @@ package final class SubmissionGrader {
   private func locateProject(in submission: Submission, codePage: CodePage?) throws(LabError) -> Submission {
     guard case .project(var project) = submission else { return submission }
     while let name = project.enclosingFolder, !commandRefers(toFolder: name) { project.removeEnclosingFolder() }
-    var finder: ProjectFinder = ProjectFinder(command: settings.command, codePage: codePage)
-    guard finder.canRecognise else { return .project(project) }
+    if markers.isEmpty { return .project(project) }
+    var finder: ProjectFinder = ProjectFinder(markers: markers, codePage: codePage)
     let finds: [ProjectFinder.Find] = finder.findProjects(in: project)
     if finds.count > 1 {
       let places: String = finds.prefix(5).map { String($0.place.dropFirst()).printable }.joined(separator: " or ")
       throw .refused("the project could be \(places). Grade the one that counts by itself.")
     }
     guard let find = finds.first else {
-      absenceText =
-        (["the submission has no \(finder.markerNames)"] + finder.obstacles).joined(separator: "; ").printable
+      let absence: String = "the submission has no \(markers.joined(separator: " or "))"
+      absenceText = ([absence] + finder.obstacles).joined(separator: "; ").printable
       return .project(project)
     }
     if !find.place.isEmpty {
       grade.notes.append("The project was found in \(String(find.place.dropFirst()).printable).")
     }
+    if !finder.obstacles.isEmpty {
+      doubtsFailures = true
+      grade.problems.append("Another project may be meant: \(finder.obstacles.joined(separator: "; ").printable).")
+    }
     return find.submission
   }
 
-  private func gradeProject(_ project: StudentProject, with runner: LabRunner) throws(LabError) {
+  /// Windows and macOS ignore the case of a file's name, so the command has worked on the student's computer.
+  private func matchLetterCase(of project: inout StudentProject) {
+    if settings.command == nil || markers.contains(where: project.hasFile) { return }
+    for marker in markers {
+      for (link, original) in project.addLinksForOtherLetterCase(along: marker) {
+        grade.notes.append("\(original.printable) was also made available as \(link.printable), which Linux needs.")
+      }
+    }
+  }
+
+  private func gradeProject(_ found: StudentProject, with runner: LabRunner) throws(LabError) {
+    var project: StudentProject = found
+    matchLetterCase(of: &project)
     grade.notes += project.convertedScripts.map { "\($0) was converted to UTF-8 with line feeds, which Linux needs." }
     if project.hasGuessedNames {
       grade.problems.append("Some names in the zip file are not in UTF-8, and may be misread: give --zip-encoding.")
@@ -115,11 +132,12 @@ package final class SubmissionGrader {
   private func commandRefers(toFolder name: String) -> Bool {
     let words = (settings.command ?? "").split(whereSeparator: \.isWhitespace)
     return words.contains { $0.trimmingPrefix("./").hasPrefix(name + "/") }
+      || markers.contains { $0.lowercased().hasPrefix(name.lowercased() + "/") }
   }
 
   private static func findScript(in project: StudentProject) -> String? {
     let paths = project.items.filter { !$0.isDirectory }.map(\.path)
-    let scripts = ProjectFinder.defaultScripts.compactMap { name in paths.first { $0.lowercased() == "/" + name } }
+    let scripts = ProjectMarkers.defaultScripts.compactMap { name in paths.first { $0.lowercased() == "/" + name } }
     return scripts.first.map { "bash ." + $0 }
   }
 

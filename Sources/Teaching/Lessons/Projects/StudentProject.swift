@@ -132,6 +132,24 @@ struct StudentProject {
     return inner
   }
 
+  func hasFile(at relativePath: String) -> Bool { items.contains { $0.path == "/" + relativePath && !$0.isDirectory } }
+
+  /// Adds a link for each name in a relative path that the project has only in another letter case, and returns the names.
+  mutating func addLinksForOtherLetterCase(along relativePath: String) -> [(link: String, original: String)] {
+    var added: [(link: String, original: String)] = []
+    var folder: String = ""
+    for name in relativePath.split(separator: "/").map(String.init) {
+      let present: [String] = contents(of: folder).items.map { String($0.path.dropFirst().prefix { $0 != "/" }) }
+      guard let original = present.first(where: { $0.lowercased() == name.lowercased() }) else { break }
+      if !present.contains(name) {
+        items.append(TarArchive.Item(path: folder + "/" + name, kind: .link(original), mode: 0o777))
+        added.append((name, original))
+      }
+      folder += "/" + original
+    }
+    return added
+  }
+
   /// Writes the whole project into a folder of a machine, or nothing.
   func write(to folder: String, in files: MachineFileSystem) throws(LabError) {
     var path = folder
