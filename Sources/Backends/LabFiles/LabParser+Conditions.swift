@@ -15,7 +15,7 @@ extension LabParser {
     let (words, limit) = splitCondition(at: index)
     guard let condition = try? SwarmCondition(words, origin: "") else { return nil }
     do { try ConditionObserver.requireObservable(condition) } catch {
-      throw LabFileError(line: index + 1, "a check cannot see '\(words)', which only an experiment measures")
+      throw LabFileError(line: index + 1, "\(error)")
     }
     guard Duration(parsing: limit) != nil else {
       throw LabFileError(line: index + 1, "'\(limit)' is not a duration, such as 30s")

@@ -52,6 +52,7 @@ extension LabParser {
     }
     try requireGoal(in: check.trials.last, before: range.upperBound + 1)
     if check.goalCount == 0 {
+      if let firstStrayIndex { throw conditionError(at: firstStrayIndex) }
       throw LabFileError(
         line: line, "the check \(name) has no commands, and no condition such as `web at full strength`")
     }

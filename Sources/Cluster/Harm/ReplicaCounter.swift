@@ -71,6 +71,13 @@ package struct ReplicaCounter {
     return counts
   }
 
+  /// Counts against what one manager's store desires, so that no leader is needed.
+  mutating func count(in world: World, from observer: HostID, desiredBy store: Store) -> ReplicaCounts {
+    _ = count(in: world, from: observer)
+    readDesiredCounts(from: store)
+    return counts
+  }
+
   private func runningTasks(on host: HostID, in world: World, isResponsive: Bool) -> [CountedTask] {
     var tasks: [CountedTask] = []
     world[host].engine.forEachRunningTask { task, ownReadiness in

@@ -1,4 +1,5 @@
 import EngineTypes
+import Raft
 import SimBase
 import SimKernel
 import SwarmModel
@@ -23,9 +24,14 @@ package struct SwarmCensus: Sendable {
   }
 
   package let now: Instant
-  /// Nil if no leader has a quorum. No service is known then.
+  /// Nil if no leader has a quorum.
   package let leader: String?
   package let hasQuorum: Bool
+  /// The node from which the swarm is seen, and at which requests enter it. Empty if no node runs.
+  package let entryNode: String
+  package let nodeNames: [String]
+  /// False if no manager is running.
+  package let knowsServices: Bool
   package let services: [Service]
 
   package init(of world: World) {
@@ -33,14 +39,19 @@ package struct SwarmCensus: Sendable {
     var nothing: ReplicaCounter = ReplicaCounter(services: [])
     let views: [ReplicaCounts] = (world.leaders + [HostID(0)]).map { nothing.count(in: world, from: $0) }
     hasQuorum = views.contains { $0.hasQuorum == true }
-    guard let host = views.lazy.compactMap(\.leader).first, let store = world[host].store else {
-      (leader, services) = (nil, [])
+    let leaderHost: HostID? = views.lazy.compactMap(\.leader).first
+    let host: HostID? = leaderHost ?? world.bestConnectedNode
+    leader = leaderHost.map(world.hostname(of:))
+    entryNode = host.map(world.hostname(of:)) ?? ""
+    nodeNames = world.hosts.filter(world.machineExists).flatMap(world.names(of:))
+    guard let host, let store = world[host].store else {
+      (knowsServices, services) = (false, [])
       return
     }
-    leader = world.hostname(of: host)
+    knowsServices = true
     let stored: [SwarmModel.Service] = store.services.values.map(\.value).sorted { $0.name < $1.name }
     var counter: ReplicaCounter = ReplicaCounter(services: stored.map(\.name))
-    services = zip(stored, counter.count(in: world, from: host).services).map { service, counts in
+    services = zip(stored, counter.count(in: world, from: host, desiredBy: store).services).map { service, counts in
       let holder: HostID = counts.containers.first(where: \.isServing)?.host ?? host
       let ports = (service.endpoint?.ports ?? []).filter { $0.protocol == .tcp && $0.publishedPort > 0 }
       return Service(
@@ -57,6 +68,9 @@ package struct SwarmCensus: Sendable {
     now = .zero + .nanoseconds(json["now"].int ?? 0)
     leader = json["leader"].string
     hasQuorum = json["quorum"] == true
+    entryNode = json["entryNode"].string ?? ""
+    nodeNames = (json["nodeNames"].array ?? []).compactMap(\.string)
+    knowsServices = json["knowsServices"] == true
     services = (json["services"].array ?? []).map { service in
       Service(
         name: service["name"].string ?? "", desired: number(service["desired"]), serving: number(service["serving"]),
@@ -79,7 +93,25 @@ package struct SwarmCensus: Sendable {
     }
     return [
       "now": .int(now.nanoseconds), "leader": leader.map(JSON.string) ?? .null, "quorum": .bool(hasQuorum),
+      "entryNode": .string(entryNode), "nodeNames": .array(nodeNames.map(JSON.string)),
+      "knowsServices": .bool(knowsServices),
       "services": .array(list),
     ]
+  }
+}
+
+extension World {
+  /// The running manager that reaches the most nodes, or such a node of any kind if no manager runs. Of managers that
+  /// reach equally many, it is the one with the newest state. Nil if no node runs.
+  fileprivate var bestConnectedNode: HostID? {
+    let running: [HostID] = hosts.filter { self[$0].isUp && !isFrozen($0) }
+    let managers: [HostID] = running.filter { self[$0].isManager }
+    let members: [HostID] = running.filter { self[$0].nodeID != nil }
+    // Each candidate costs a visit of every node.
+    let candidates: ArraySlice<HostID> = ([managers, members].first { !$0.isEmpty } ?? running).prefix(9)
+    func rank(_ host: HostID) -> (reach: Int, applied: UInt64) {
+      (running.count { canExchangePackets(between: host, and: $0) }, self[host].raftStatus?.applied ?? 0)
+    }
+    return candidates.max { rank($0) < rank($1) }
   }
 }

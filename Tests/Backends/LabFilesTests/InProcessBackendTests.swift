@@ -35,6 +35,23 @@ import Testing
     #expect(report.isPassed, "\(report.text)")
   }
 
+  @Test("a condition has an answer in a lab without nodes") func conditionsWithoutNodes() throws {
+    let document = try LabDocument(
+      """
+      ---
+      nodes: 0
+      ---
+      ```console
+      $ for words in 'requests to 80 fail' 'requests to 80 succeed' 'web at least 1'; do swarmlab wait $words within 0s; done
+      swarmlab: 'requests to 80 succeed' is false: no node is running.
+      swarmlab: 'web at least 1' is false: no manager is running to name the swarm's services.
+      [exit 1]
+      ```
+      """)
+    let report = LabRunner(document, file: "empty.md", on: try InProcessBackend(document, seed: 7)).runToEnd()
+    #expect(report.steps.count == 1 && report.isPassed, "\(report.text)")
+  }
+
   @Test("a reverse proxy answers as the real program did", arguments: files("Tests/Data/Proxies"))
   func proxies(name: String) throws {
     let report = try InProcessBackendTests.run("Tests/Data/Proxies/\(name)", seed: 7)

@@ -21,6 +21,10 @@ package struct ConditionObserver {
     var hostHeader: String?
   }
 
+  private static var withoutManager: Observation {
+    Observation(holds: false, finding: "no manager is running to name the swarm's services")
+  }
+
   private let condition: SwarmCondition
   private let perform: (ControlCommand) throws -> ControlReply
   /// The lab's state when the observer was made, whose leader a new one differs from.
@@ -38,8 +42,11 @@ package struct ConditionObserver {
     census = firstCensus
   }
 
-  /// Throws for a condition that only an experiment measures.
+  /// Throws for a condition that only an experiment measures, and for a request that is not plain HTTP.
   package static func requireObservable(_ condition: SwarmCondition) throws(LabError) {
+    if let entry = condition.entryPoint, entry.contains("://"), !entry.hasPrefix("http://") {
+      throw .malformed("'\(condition.words)' can send only plain HTTP: name a port, or a URL with http://.")
+    }
     switch condition.test {
     case .leader, .noLeader, .newLeader, .quorum, .noQuorum, .recovered, .updating, .updated, .rolledBack,
       .fullStrength, .requestsSucceed, .requestsFail, .count(.replicas, _), .count(.containers, _):
@@ -66,8 +73,9 @@ package struct ConditionObserver {
     case .quorum, .noQuorum:
       let finding: String = "the managers have \(census.hasQuorum ? "a" : "no") quorum"
       return Observation(holds: census.hasQuorum == (condition.test == .quorum), finding: finding)
-    case _ where census.leader == nil: return Observation(holds: false, finding: leadership + " to name its services")
+    case .recovered where census.leader == nil: return Observation(holds: false, finding: leadership)
     case .requestsSucceed, .requestsFail: return try observeRequests()
+    case _ where !census.knowsServices: return Self.withoutManager
     default: return observeServices()
     }
   }
@@ -129,24 +137,30 @@ package struct ConditionObserver {
 
   // MARK: Requests
 
-  /// An entry point is a port, a service or a host name, with or without a port and a path.
+  /// An entry point is a port, a service, a node or a host name, with or without a port and a path.
   private var requests: [Request] {
-    let text: Substring = (condition.entryPoint ?? "").trimmingPrefix("port ")
+    let text: Substring = (condition.entryPoint ?? "").trimmingPrefix("port ").trimmingPrefix("http://")
     let place: [String] = text.prefix { $0 != "/" }.split(separator: ":").map(String.init)
     let path: Substring = text.drop { $0 != "/" }
     let port: Int? = place.last.flatMap { Int($0) }
     let name: String? = place.first.flatMap { Int($0) == nil ? $0 : nil }
     let owners: [SwarmCensus.Service] = name.map(services(named:)) ?? census.services
     if let name, owners.isEmpty {
-      return [Request(name: String(text), url: "\(census.leader ?? ""):\(port ?? 80)\(path)", hostHeader: name)]
+      let isAddress: Bool = IPv4Address(name) != nil && !name.hasPrefix("127.")
+      let node: String = isAddress || census.nodeNames.contains(name) ? name : census.entryNode
+      return [Request(name: String(text), url: "\(node):\(port ?? 80)\(path)", hostHeader: name)]
     }
     var entries = owners.flatMap(\.entries).filter { port == nil || $0.port == port }
     // A plain container may publish the port.
-    if entries.isEmpty, name == nil, let port { entries = [(port, census.leader ?? "")] }
+    if entries.isEmpty, name == nil, let port { entries = [(port, census.entryNode)] }
     return entries.map { Request(name: "port \($0.port)\(path)", url: "\($0.node):\($0.port)\(path)") }
   }
 
   private func observeRequests() throws -> Observation {
+    let expectsSuccess: Bool = condition.test == .requestsSucceed(entryPoint: condition.entryPoint)
+    if census.entryNode.isEmpty { return Observation(holds: !expectsSuccess, finding: "no node is running") }
+    // Without a port, the name may be a service's.
+    if !census.knowsServices, condition.entryPoint?.contains(/(^|[ :])\d+(\/|$)/) != true { return Self.withoutManager }
     let requests: [Request] = requests
     if requests.isEmpty { return Observation(holds: false, finding: "no such TCP port is published") }
     var failures: [String] = []
@@ -157,9 +171,7 @@ package struct ConditionObserver {
       if status != 0 { failures.append("a request to \(request.name) \(Self.describeFailure(ofCurl: status))") }
     }
     let finding: String = failures.isEmpty ? "every request has an answer" : failures.joined(separator: "; ")
-    return Observation(
-      holds: failures.isEmpty == (condition.test == .requestsSucceed(entryPoint: condition.entryPoint)),
-      finding: finding)
+    return Observation(holds: failures.isEmpty == expectsSuccess, finding: finding)
   }
 
   /// Source: libcurl-errors(3).
