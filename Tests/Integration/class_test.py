@@ -327,6 +327,14 @@ class Teaching(ClassTest):
         ada.run("true")
         self.assertEqual([bool(stuck) for stuck in self.column("stuck")], [False, True, False])
 
+    def test_collected_labs_have_their_students_names(self):
+        self.up("--lab", "100")
+        for name in ["Anne-Marie O'Neil", "Smith, J.", ".a/b", "-a?b"]:
+            self.room.join(name)
+        folder = pathlib.Path(ask(self.room.teacher_url + "collect", {})[1]["folder"])
+        self.assertEqual(
+            {path.stem for path in folder.iterdir()}, {"Anne-Marie O'Neil", "Smith, J.", "_a_b#3", "_a_b#4"})
+
     def test_sizes_are_bounded_and_bad_requests_are_refused(self):
         self.up("--lab", str(SAMPLE_LESSON))
         ada = self.join("Ada")

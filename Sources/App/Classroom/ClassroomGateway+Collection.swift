@@ -32,14 +32,19 @@ extension ClassroomGateway {
     }
   }
 
-  /// A name that a file system could take for another student's gets the student's number.
+  /// The file's name is the student's in the grades, so it keeps the punctuation of names. One that a file system could
+  /// take for another student's gets the student's number.
   private static func fileName(
     of student: PersistedClassroomState.Student, among all: [PersistedClassroomState.Student]
   ) -> String {
     func plain(_ name: String) -> String {
-      String(name.unicodeScalars.prefix(50)).map { $0.isLetter || $0.isNumber || $0 == " " ? String($0) : "_" }.joined()
+      // A leading dot would hide the file, and a leading hyphen would make it an option.
+      String(name.unicodeScalars.prefix(50)).enumerated().map { index, character in
+        let isKept: Bool = character.isLetter || character.isNumber || index > 0 && " .,-'’()".contains(character)
+        return isKept ? String(character) : "_"
+      }.joined()
     }
     let name: String = plain(student.name)
-    return all.count { plain($0.name).lowercased() == name.lowercased() } > 1 ? "\(name)-\(student.number)" : name
+    return all.count { plain($0.name).lowercased() == name.lowercased() } > 1 ? "\(name)#\(student.number)" : name
   }
 }
