@@ -48,8 +48,8 @@ extension WebServer {
       var page = site.style.errorPage(forStatus: 301, server: site.server ?? site.style.server)
       page.headers.append(.init("Location", PlaceholderTemplate("http://{header:Host|localhost}\(name)/")))
       sendReply(page, templateContext: context, on: socket, into: &out)
-    } else if site.standIn != nil {
-      // The real image has files that the lab's lacks.
+    } else if site.standIn != nil || site.style == .python && name == "/" {
+      // The real image has files that the lab's lacks, or the real server lists the folder.
       sendReply(.standIn, templateContext: context, on: socket, into: &out)
     } else {
       sendErrorPage(
