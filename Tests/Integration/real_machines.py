@@ -268,10 +268,22 @@ def a_server_is_prepared_as_usual(lab):
     """
     expect(lab.on("worker1", script).split(), ["mine", "/usr/sbin/sshd", "3"])
     expect_within(lab.on("worker1", "echo vm.swappiness=1 >/etc/sysctl.conf; sysctl -p"), "no effect")
-    lab.on("worker1", "visudo -c; iptables --version; ufw --version")
+    lab.on("worker1", "visudo -c")
+    expect_within(lab.on("worker1", "iptables --version; ufw --version"), "iptables v1.", "ufw 0.")
     lab.on("worker1", "ufw allow from any to any port ssh proto tcp; ufw delete allow ssh")
-    expect_within(lab.on("worker1", "timedatectl set-timezone Asia/Seoul; timedatectl"), "Asia/Seoul (KST, +0900)")
+    clock = lab.on("worker1", "timedatectl set-timezone Asia/Seoul; timedatectl")
+    expect_within(clock, "Asia/Seoul (KST, +0900)")
+    expect_within(clock, "Local time: Thu 2026-01-01 09:", "Universal time: Thu 2026-01-01 00:")
     expect(lab.on("worker1", "sysctl -n kernel.ostype"), "Linux")
+
+
+def asking_for_a_status_gives_no_rights(lab):
+    script = """
+        useradd guest; echo 'touch /root/reached' >/tmp/guest.sh
+        runuser -u guest -- env BASH_ENV=/tmp/guest.sh sudo -n /etc/init.d/docker status | grep -o 'active (running)'
+        userdel guest; test ! -e /root/reached
+    """
+    expect(lab.on("worker1", script), "active (running)")
 
 
 def a_missing_source_rejects_a_task(lab):
@@ -347,9 +359,9 @@ CHECKS = [
     a_shell_stays_in_a_folder_that_is_bound, it_has_the_nodes_address, it_has_the_addresses_of_the_bridges,
     the_engine_reads_its_unit, it_can_be_a_dns_server, saved_firewall_rules_return, a_real_nginx_proxies_to_the_mesh,
     a_registry_speaks_tls, it_outlives_docker_and_boots_again, nodes_share_folders, ssh_is_real,
-    a_server_is_prepared_as_usual, a_missing_source_rejects_a_task, the_dashboard_reaches_the_machine,
-    a_backup_restores_the_swarm, a_lab_file_asks_for_machines, docker_machine_makes_one, a_bad_image_changes_nothing,
-    real_containers_get_machines,
+    a_server_is_prepared_as_usual, asking_for_a_status_gives_no_rights, a_missing_source_rejects_a_task,
+    the_dashboard_reaches_the_machine, a_backup_restores_the_swarm, a_lab_file_asks_for_machines,
+    docker_machine_makes_one, a_bad_image_changes_nothing, real_containers_get_machines,
 ]
 
 

@@ -23,8 +23,14 @@ static const EmbeddedFile machine[] = {
 {"files.sh", (Text){
 #embed "../../Server/RealContainers/Machines/Files/files.sh"
 , 0}},
+{"firewall.sh", (Text){
+#embed "../../Server/RealContainers/Machines/Files/firewall.sh"
+, 0}},
 {"install.sh", (Text){
 #embed "../../Server/RealContainers/Machines/Files/install.sh"
+, 0}},
+{"mounts.sh", (Text){
+#embed "../../Server/RealContainers/Machines/Files/mounts.sh"
 , 0}},
 {"prepare.sh", (Text){
 #embed "../../Server/RealContainers/Machines/Files/prepare.sh"

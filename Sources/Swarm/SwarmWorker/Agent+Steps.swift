@@ -120,6 +120,7 @@ extension Agent {
     of id: TaskID, with error: EngineError, at now: Instant, engine: Engine, into out: inout Outbox<AgentRequestToNode>
   ) {
     tasks.update(id) { $0.work = .idle }
+    // A real engine gives its errors only as text.
     guard error.message.includes("invalid mount config for type") else {
       return failTask(id, error: "starting container failed: \(error.message)", at: now, engine: engine, into: &out)
     }

@@ -51,9 +51,12 @@ configure_bash() {
   [ ! -s /etc/bash.bashrc ] || sed -i -e "1i . $lab/bashrc.sh" -e '1i [[ $PATH = *sbin* ]] || PATH+=:/usr/sbin' /etc/bash.bashrc
 }
 
+# Every user may ask for a service's status. So sudo must set BASH_ENV itself: it would run the caller's file as root.
 configure_sudo() {
   [ -d /etc/sudoers.d ] || return 0
-  printf '%s\n' 'Defaults env_keep += "BASH_ENV"' 'ALL ALL=(root) NOPASSWD: /etc/init.d/* status' >/etc/sudoers.d/swarmlab-machine
+  echo "BASH_ENV=$lab/bashrc.sh" >/etc/sudo-environment
+  printf '%s\n' 'Defaults env_file=/etc/sudo-environment' 'ALL ALL=(root) NOPASSWD: /etc/init.d/* status' \
+    >/etc/sudoers.d/swarmlab-machine
   chmod 440 /etc/sudoers.d/*
 }
 
