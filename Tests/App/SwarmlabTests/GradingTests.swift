@@ -50,7 +50,8 @@ import Testing
     "the deploying command shows where the project is",
     arguments: [
       ("cd app && sh run.sh", "app/run.sh", "run.sh"), ("(cd app; true); sh run.sh", "run.sh", "other.sh"),
-      ("./start", "start", "other"), ("sh app/run.sh", "App/Run.SH", "run.sh"),
+      ("./start", "start", "other"), ("if cd app; then sh run.sh; else false; fi", "app/run.sh", "run.sh"),
+      ("sh app/run.sh", "App/Run.SH", "run.sh"),
     ])
   func deployingCommands(command: String, script: String, elsewhere: String) throws {
     let found = try run(

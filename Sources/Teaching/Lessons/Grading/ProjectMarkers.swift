@@ -28,12 +28,14 @@ struct ProjectMarkers {
     for match in command.matches(of: /[()]|[^();&|\n]+/) {
       let words: [String] = match.0.split { $0.isWhitespace || "<>'\"=".contains($0) }.map(String.init)
       let folder: String = folders[folders.count - 1]
+      // A keyword such as `do`, or `sh -c`, may come before the change.
+      let change: [String] = Array(words.drop { !["cd", "pushd", "popd"].contains($0) })
       switch words.first {
       case "(": folders.append(folder)
       case ")": if folders.count > 1 { folders.removeLast() }
-      case "cd", "pushd", "popd":
-        guard words.count == 2, words[1].wholeMatch(of: /[\w.][\w\/.-]*/) != nil else { return steps }
-        folders[folders.count - 1] = folder + words[1] + "/"
+      case _ where !change.isEmpty:
+        guard change.count == 2, change[1].wholeMatch(of: /[\w.][\w\/.-]*/) != nil else { return steps }
+        folders[folders.count - 1] = folder + change[1] + "/"
       default: steps.append(Step(words: words, folder: folder))
       }
     }
