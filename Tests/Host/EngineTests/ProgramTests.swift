@@ -66,7 +66,7 @@ import Workloads
     var rig = Rig()
     let id = try rig.start(image, command)
     rig.run(for: .seconds(1))
-    #expect(ask(&rig, id, port: 8_000)?.includes(" 404 ") == true)
+    #expect(ask(&rig, id, port: 8_000, "GET /absent HTTP/1.0\r\n\r\n")?.includes(" 404 ") == true)
     #expect(ask(&rig, id, port: 8_000, "GET /group HTTP/1.0\r\n\r\n")?.includes("root") == (image == "busybox"))
     try rig.engine.killContainer(.id(id), signal: "KILL", at: rig.now, into: &rig.out)
     rig.run(for: .seconds(1))
