@@ -77,6 +77,19 @@ import Testing
     #expect(found == ["status 2", #""beside",graded,3,4.5,3,0"#, #""none",not graded,,4.5,,"#])
   }
 
+  @Test(
+    "a command that takes its files from a folder runs above that folder",
+    arguments: ["cp app/* . && sh run.sh", "cp -r ./app/. . && docker build -t web . && sh *.sh"])
+  func copyingCommands(command: String) throws {
+    let found = try run(
+      """
+      project ann/app 'docker service create -d --name shop_web --replicas 2 nginx:alpine'
+      echo 'FROM nginx:alpine' >ann/app/Dockerfile; touch ann/README
+      grade ann --run '\(command)'; rows
+      """)
+    #expect(found == [#""ann",graded,3,4.5,3,0"#])
+  }
+
   @Test("nothing fails while an archive that may hold the project is unread") func unreadArchive() throws {
     let found = try run(
       """

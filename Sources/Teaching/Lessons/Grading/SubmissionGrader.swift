@@ -74,6 +74,7 @@ package final class SubmissionGrader {
     if markers.isEmpty { return .project(project) }
     var finder: ProjectFinder = ProjectFinder(markers: markers, codePage: codePage)
     let finds: [ProjectFinder.Find] = finder.findProjects(in: project)
+    if finds.contains(where: commandTakesFiles) { return .project(project) }
     if finds.count > 1 {
       let places: String = finds.prefix(5).map { String($0.place.dropFirst()).printable }.joined(separator: " or ")
       throw .refused("the project could be \(places). Grade the one that counts by itself.")
@@ -129,10 +130,19 @@ package final class SubmissionGrader {
     try runChecks(with: runner)
   }
 
+  private var commandWords: [String] {
+    (settings.command ?? "").split(whereSeparator: \.isWhitespace).map { String($0.trimmingPrefix("./")) }
+  }
+
   private func commandRefers(toFolder name: String) -> Bool {
-    let words = (settings.command ?? "").split(whereSeparator: \.isWhitespace)
-    return words.contains { $0.trimmingPrefix("./").hasPrefix(name + "/") }
+    commandWords.contains { $0.hasPrefix(name + "/") }
       || markers.contains { $0.lowercased().hasPrefix(name.lowercased() + "/") }
+  }
+
+  /// A command such as `cp app/* . && sh run.sh` gets its files from a folder itself, and so must run above that folder.
+  private func commandTakesFiles(from find: ProjectFinder.Find) -> Bool {
+    guard let folder = find.place.split(separator: "/").first else { return false }
+    return commandWords.contains { $0.hasPrefix(folder + "/") && !markers.contains($0) }
   }
 
   private static func findScript(in project: StudentProject) -> String? {

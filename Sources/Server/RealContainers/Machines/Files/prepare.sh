@@ -51,7 +51,7 @@ configure_bash() {
   [ ! -s /etc/bash.bashrc ] || sed -i -e "1i . $lab/bashrc.sh" -e '1i [[ $PATH = *sbin* ]] || PATH+=:/usr/sbin' /etc/bash.bashrc
 }
 
-# Every user may ask for a service's status. So sudo must set BASH_ENV itself: it would run the caller's file as root.
+# Every user may ask for a service's status. So sudo sets BASH_ENV itself, since a caller's value would run as root.
 configure_sudo() {
   [ -d /etc/sudoers.d ] || return 0
   echo "BASH_ENV=$lab/bashrc.sh" >/etc/sudo-environment
