@@ -79,15 +79,33 @@ import Testing
 
   @Test(
     "a command that takes its files from a folder runs above that folder",
-    arguments: ["cp app/* . && sh run.sh", "cp -r ./app/. . && docker build -t web . && sh *.sh"])
+    arguments: [
+      "cp app/* . && sh run.sh", "cp -r ./app/. . && docker build -t web . && sh *.sh", "cp a*/* . && sh run.sh",
+      "from=app; cp $from/* . && sh run.sh", "mv app src && cp src/* . && sh run.sh",
+    ])
   func copyingCommands(command: String) throws {
     let found = try run(
       """
-      project ann/app 'docker service create -d --name shop_web --replicas 2 nginx:alpine'
-      echo 'FROM nginx:alpine' >ann/app/Dockerfile; touch ann/README
-      grade ann --run '\(command)'; rows
+      start='docker service create -d --name shop_web --replicas 2 nginx:alpine'
+      project ann/app "$start"; project late/app "$start; false"; project idle/app true
+      project two/app "$start"; project two/old true
+      for name in ann late idle two; do echo 'FROM nginx:alpine' >$name/app/Dockerfile; touch $name/README; done
+      grade ann late idle two --run '\(command)'; rows; grep 'ended with status' grades/grades.csv | cut -d, -f1
       """)
-    #expect(found == [#""ann",graded,3,4.5,3,0"#])
+    let (ann, late, two) = (#""ann",graded,3,4.5,3,0"#, #""late",graded,3,4.5,3,0"#, #""two",graded,3,4.5,3,0"#)
+    #expect(found == [ann, late, #""idle",graded,0,4.5,0,0"#, two, #""late""#])
+  }
+
+  @Test("a check that passes in an empty lab neither hides a project nor chooses between two") func emptyLab() throws {
+    let found = try run(
+      """
+      printf '%s\\n' --- 'nodes: {managers: 1}' 'points: {tidy: 2}' --- '```check runs' 'web at full strength' '```' \\
+        '```check tidy' '$ docker service ls -q --filter name=debug | wc -l' 0 'else: Remove debug.' '```' >homework.lab.md
+      start='docker service create -d --name web nginx:alpine; docker service create -d --name debug nginx:alpine'
+      project beside/work "$start"; touch beside/report.pdf; project two/first "$start"; project two/second true
+      grade beside two --run 'sh run.sh'; rows
+      """)
+    #expect(found == ["status 2", #""beside",graded,1,3,1,0"#, #""two",not graded,,3,,"#])
   }
 
   @Test("nothing fails while an archive that may hold the project is unread") func unreadArchive() throws {
