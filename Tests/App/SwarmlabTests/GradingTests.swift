@@ -103,9 +103,12 @@ import Testing
         '```check tidy' '$ docker service ls -q --filter name=debug | wc -l' 0 'else: Remove debug.' '```' >homework.lab.md
       start='docker service create -d --name web nginx:alpine; docker service create -d --name debug nginx:alpine'
       project beside/work "$start"; touch beside/report.pdf; project two/first "$start"; project two/second true
-      grade beside two --run 'sh run.sh'; rows
+      project late/work "$start; false"; touch late/report.pdf
+      grade beside late two --run 'sh run.sh'; rows
+      for command in 'sh run.sh; true' 'cp work/* . && sh run.sh'; do grade beside late --force --run "$command"; rows; done
       """)
-    #expect(found == ["status 2", #""beside",graded,1,3,1,0"#, #""two",not graded,,3,,"#])
+    let deployed = [#""beside",graded,1,3,1,0"#, #""late",graded,1,3,1,0"#]
+    #expect(found == ["status 2"] + deployed + [#""two",not graded,,3,,"#] + deployed + deployed)
   }
 
   @Test("nothing fails while an archive that may hold the project is unread") func unreadArchive() throws {

@@ -25,6 +25,8 @@ package final class SubmissionGrader {
   /// The gaps that may have spoilt the deployment.
   private var deploymentGaps: [Gap] = []
   private var hasDeploymentFailed: Bool = false
+  /// Whether the deploying command has created or changed a service, whatever its exit status.
+  private var hasDeployedService: Bool = false
   /// All of the submitted files, if the project was taken from a folder or an archive among them.
   private var enclosingProject: StudentProject?
 
@@ -120,6 +122,9 @@ package final class SubmissionGrader {
       try second.checkProject(with: runner)
     }
     guard let points = second.grade.points else { return nil }
+    if grade.status != .notGraded, hasDeployedService != second.hasDeployedService {
+      return second.hasDeployedService ? second.grade : nil
+    }
     let gain: Int64 = points.hundredths - (grade.points?.hundredths ?? 0)
     let worksOnlyAtTop: Bool = grade.status == .graded && hasDeploymentFailed && !second.hasDeploymentFailed
     return gain > 0 || (gain == 0 && worksOnlyAtTop) ? second.grade : nil
@@ -148,7 +153,9 @@ package final class SubmissionGrader {
     try project.write(to: folder, in: shell.files)
     if let command = settings.command ?? Self.findScript(in: project) {
       _ = shell.runScript("cd " + folder.shellQuoted, timeout: Self.deploymentLimit)
+      let earlierSpecs: Set<String> = fetchServiceSpecs(from: runner.backend)
       hasDeploymentFailed = !tryDeploy(with: command, in: shell)
+      hasDeployedService = !fetchServiceSpecs(from: runner.backend).isSubset(of: earlierSpecs)
       if hasDeploymentFailed, project.hasGuessedNames { doubtsFailures = true }
       // The command may have made or fetched its files.
       if !hasDeploymentFailed { absenceText = nil }
@@ -157,6 +164,11 @@ package final class SubmissionGrader {
       doubtsFailures = true
       grade.problems.append("Nothing of a project was run: \(absenceText).")
     }
+  }
+
+  /// Returns the specification of each service as JSON text; none if the project's machine cannot list the services.
+  private func fetchServiceSpecs(from backend: any ClusterBackend) -> Set<String> {
+    Set((backend.fetchJSON(path: "/services", at: machine).array ?? []).map { $0["Spec"].text })
   }
 
   private func checkProject(with runner: LabRunner) throws(LabError) {
