@@ -8,11 +8,12 @@ import sys
 import machine_image
 import outside
 from dockerd import Dockerd, isolate
-from lab_commands import LabCommands, expect, expect_within
+from lab_commands import LabCommands, eventually, expect, expect_within
 from outside import USERS_IMAGE
 from real_walk import RUN, Walk
 
 OF_LABS = '?all=1&filters={"label":["swarmlab.owner"]}'
+OF_BRIEF = '?all=1&filters={"label":["swarmlab.name=brief"]}'
 
 
 class MachineWalk(Walk):
@@ -36,7 +37,14 @@ class MachineWalk(Walk):
 
     def compare(self):
         super().compare()
+        self.outlive_a_container()
         expect(self.lab.run("exec", "worker1", "installed").returncode == 0, self.is_installed)
+
+    def outlive_a_container(self):
+        """The sweep after a container's removal must spare the machine. A new boot would empty /run."""
+        self.on_node(f"touch /run/before-sweep; docker run --rm --name brief {USERS_IMAGE} true")
+        eventually(lambda: not self.engine.ask("GET", "/containers/json" + OF_BRIEF))
+        self.on_node("rm /run/before-sweep")
 
     def wipe(self):
         super().wipe()
