@@ -51,6 +51,10 @@ def main() -> None:
     write_zip("powershell.zip", powershell, "utf-8", is_from_unix=False)
     mac = {unicodedata.normalize("NFD", "Мой проект/" + name): text for name, text in FILES.items()}
     write_zip("macos.zip", {**mac, "__MACOSX/._run.sh": "\0", ".DS_Store": "\0"}, "utf-8", is_from_unix=True)
+    # These documents have only what tells them from other zip files. Unpacked, the slides exceed a project's limit.
+    slides = {"ppt/media/film.avi": "\0" * (33 << 20), "[Content_Types].xml": "<Types/>"}
+    write_zip("slides.pptx", slides, "utf-8", is_from_unix=False)
+    write_zip("report.odt", {"mimetype": "application/vnd.oasis.opendocument.text"}, "utf-8", is_from_unix=False)
 
 
 if __name__ == "__main__":

@@ -120,6 +120,27 @@ import Testing
     #expect(found == ["status 2", #""ann",incomplete,3,4.5,3,"#, "1"])
   }
 
+  @Test("documents beside a project are not searched, whatever their number and size") func documents() throws {
+    let found = try run(
+      """
+      project large/work 'docker service create -d --name shop_web --replicas 2 nginx:alpine'; cp slides.pptx large
+      mkdir many; tar czf many/work.tgz -C large work
+      for number in 1 2 3 4 5 6 7 8 9; do cp report.odt many/$number.odt; done
+      grade large many; rows
+      """)
+    #expect(found == [#""large",graded,3,4.5,3,0"#, #""many",graded,3,4.5,3,0"#])
+  }
+
+  @Test("a row names each inner archive that was not read, in one sentence") func obstacles() throws {
+    let found = try run(
+      """
+      mkdir ann; head -c 300 macos.zip | tee ann/1.zip >ann/2.zip
+      grade ann; grep -o '1.zip was not read[^|]*' grades/grades.csv
+      """)
+    let reason = "was not read: the zip file is damaged or cut short: pack or copy it again"
+    #expect(found == ["status 2", "1.zip \(reason); 2.zip \(reason). "])
+  }
+
   @Test("a check of one line needs no else, and says what it found") func conditions() throws {
     let found = try run(
       """

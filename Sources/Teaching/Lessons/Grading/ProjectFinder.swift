@@ -19,6 +19,8 @@ struct ProjectFinder {
 
   private static let mostArchives: Int = 8
   private static let unreadableExtensions: [String] = [".7z", ".rar", ".alz", ".egg"]
+  /// The members that mark a zip file as a document: that of Office Open XML, and that of OpenDocument and EPUB.
+  private static let documentMembers: [String] = ["/[Content_Types].xml", "/mimetype"]
 
   init(markers: [String], codePage: CodePage?) {
     self.markers = markers
@@ -54,8 +56,7 @@ struct ProjectFinder {
     if Self.unreadableExtensions.contains(where: place.lowercased().hasSuffix) {
       obstacles.append("\(place.dropFirst()) is neither a zip file nor a tar file")
     }
-    // A report in Word or LibreOffice is a zip file too, and simply holds no project.
-    guard Submission.isPacked(bytes) else { return [] }
+    guard Submission.isPacked(bytes), !Self.isDocument(bytes) else { return [] }
     openedArchiveCount += 1
     do throws(LabError) {
       if openedArchiveCount > Self.mostArchives {
@@ -65,9 +66,16 @@ struct ProjectFinder {
       guard case .project(let project) = inner else { return [Find(place: place, submission: inner)] }
       return findProjects(in: project, at: place)
     } catch {
-      obstacles.append("\(place.dropFirst()) was not read: \(error)")
+      let reason: String = "\(error)"
+      obstacles.append("\(place.dropFirst()) was not read: \(reason.dropLast(reason.hasSuffix(".") ? 1 : 0))")
       return []
     }
+  }
+
+  /// A report or a presentation holds no project, so neither their number nor their size may put a grade in doubt.
+  private static func isDocument(_ bytes: [UInt8]) -> Bool {
+    guard ZipArchive.isArchive(bytes), let archive = try? ZipArchive(bytes) else { return false }
+    return archive.members.contains { documentMembers.contains($0.path) }
   }
 }
 
