@@ -8,7 +8,6 @@ import pathlib
 import random
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 import time
@@ -19,6 +18,9 @@ import urllib.request
 from websockets.sync.client import connect
 
 PATIENCE = 60
+# A class takes its port again when it resumes, so nothing else should take it meanwhile. These lie above the default,
+# which other suites' classes try, and below the ports that the kernel gives to outgoing connections.
+PORTS = range(10000, 20000)
 SAMPLE_LESSON = pathlib.Path(__file__).resolve().with_name("class-sample.lab.md")
 SAMPLE_CHECK_LINE = SAMPLE_LESSON.read_text().splitlines().index("```check network") + 1
 
@@ -55,23 +57,24 @@ def wait_for(condition):
     return result
 
 
-def free_port():
-    """A port below those that the kernel gives to outgoing connections, which could take it during a restart."""
-    for port in random.SystemRandom().sample(range(10000, 20000), 100):
-        with contextlib.suppress(OSError), socket.create_server(("127.0.0.1", port)):
-            return port
-    raise RuntimeError("no port is free")
-
-
 class Classroom:
     def __init__(self, binary, *words):
         self.binary, self.root = os.path.abspath(binary), tempfile.mkdtemp(prefix="slc")
         os.makedirs(self.root + "/run", mode=0o700)
         self.environment = dict(os.environ, SWARMLAB_HOME=self.root + "/labs", XDG_RUNTIME_DIR=self.root + "/run")
         self.folder = self.root + "/labs/.classes/class"
-        # A class takes its port again when it resumes, so it must not be the default, which other suites' classes try.
-        links = json.loads(self.verb("up", "--json", "--listen", f"127.0.0.1:{free_port()}", *words))
+        links = self.start_on_free_port(words)
         self.join_url, self.teacher_url = links["joinURL"], links["teacherURL"]
+
+    def start_on_free_port(self, words):
+        """The links of the new class. It tries the ports itself, since a port that a probe found free can be taken."""
+        for port in random.SystemRandom().sample(PORTS, 10):
+            try:
+                return json.loads(self.verb("up", "--json", "--listen", f"127.0.0.1:{port}", *words))
+            except RuntimeError as error:
+                if "address already in use" not in str(error):
+                    raise
+        raise RuntimeError("the class found ten random ports in use")
 
     def verb(self, *words):
         done = subprocess.run([self.binary, "class", *words], env=self.environment, capture_output=True, text=True)
