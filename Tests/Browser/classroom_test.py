@@ -54,6 +54,20 @@ class Class(desk_test.Desk):
         self.click("Close")
         self.prompts()
 
+    def test_a_page_that_has_not_learned_of_its_class_gives_no_remedy_and_asks_again(self):
+        self.room = Classroom(os.environ["SWARMLAB"], "--lab", "103")
+        self.addCleanup(self.room.remove)
+        page = self.join("Ada", 1280, 720)
+        page.route("**/about", lambda route: route.abort())
+        page.reload()
+        self.shows("#truth", "manager1")
+        self.room.kill()
+        self.shows("#notice", "The lab does not answer. Reconnecting…")
+        self.room.verb("up")
+        expect(page.locator("#notice")).to_be_empty()
+        page.unroute("**/about")
+        self.shows("h1", "Ada")
+
     def test_two_students_and_a_teacher_go_through_a_lesson(self):
         self.room = Classroom(os.environ["SWARMLAB"], "--lab", "103")
         self.addCleanup(self.room.remove)
@@ -87,6 +101,7 @@ class Class(desk_test.Desk):
 
         minji.reload()
         expect(exercise).to_contain_text("Solved")
+        self.shows("h1", "김민지")
         self.room.kill()
         self.shows("#notice", "when the class is back")
         self.room.verb("up")

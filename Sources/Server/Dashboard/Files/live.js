@@ -31,8 +31,8 @@ class Dashboard {
   #feed = null;
   #past = null;
   #timer = null;
-  // In a class: the student's name, and the path of the published ports.
-  #about = {};
+  // In a class: the student's name, and the path of the published ports. Null until the server has answered.
+  #about = null;
 
   constructor() {
     this.board.liveControls = this.controls;
@@ -69,7 +69,9 @@ class Dashboard {
       this.board.name(lab);
       patch(byId('command'));
       this.controls.labName = lab.name;
-      this.#about = await requestJSON(`${labPath}about`);
+      const about = await this.#requestAbout();
+      if (!about) return;
+      this.#about = about;
       if (!this.#about.student) return;
       this.studentBar ??= new StudentBar(byId('student-tools'), byId('student-notices'));
       this.controls.labName = 'lab';
@@ -84,17 +86,32 @@ class Dashboard {
     this.#feed.onerror = () => this.#explainSilence();
   }
 
+  // Asks until the server answers. Returns null if the feed breaks first: its next `lab` event asks again.
+  async #requestAbout() {
+    while (this.#feed.readyState === EventSource.OPEN) {
+      const about = await requestJSON(`${labPath}about`);
+      const hasFailed = 'status' in about;
+      if (!hasFailed) return about;
+      await delay(pollInterval);
+    }
+    return null;
+  }
+
   async #explainSilence() {
     const feed = this.#feed;
     const { problem, status, message } = await requestJSON(`${labPath}about`);
     if (feed !== this.#feed || feed.readyState === EventSource.OPEN) return;
-    const advice = this.#about.student
-      ? t('The lab does not answer. The dashboard reconnects when the class is back.')
-      : t('The lab does not answer. The dashboard reconnects after `swarmlab up`; a new lab has a new address.');
-    patch(byId('notice'), problem ?? (status === 403 ? message : advice));
+    patch(byId('notice'), problem ?? (status === 403 ? message : this.#reconnectionAdvice()));
     // After an error status, such as a reverse proxy's 502, the browser does not try again by itself.
     await delay(pollInterval);
     if (!document.hidden) this.#heedVisibility();
+  }
+
+  #reconnectionAdvice() {
+    if (!this.#about) return t('The lab does not answer. Reconnecting…');
+    return this.#about.student
+      ? t('The lab does not answer. The dashboard reconnects when the class is back.')
+      : t('The lab does not answer. The dashboard reconnects after `swarmlab up`; a new lab has a new address.');
   }
 
   async #begin(scene) {
@@ -157,7 +174,7 @@ class Dashboard {
 
   async #showPorts() {
     const { links = [] } = await requestJSON(`${labPath}links`);
-    const { sites } = this.#about;
+    const sites = this.#about?.sites;
     const reachable = links.filter(link => sites || link.answersOn);
     patch(byId('ports'), reachable.map(({ port, node, answersOn, leadsTo }) => el('a', {
       class: 'tag info', href: sites ? `${labPath}${sites}${node}/${port}/` : `http://${answersOn}/`,
