@@ -1,8 +1,8 @@
 # `make` alone lists the targets. Tests/suites.ini has the suites behind them.
 .DEFAULT_GOAL := help
 .NOTPARALLEL:
-SUITE_TARGETS := check test lint test-slow test-integration macos test-release real compatibility released history packages bench
-.PHONY: $(SUITE_TARGETS) suites help quick typecheck fmt docs golden build install uninstall test-all run dist record-release replay proto
+SUITE_TARGETS := check test lint test-slow test-integration macos test-release real released history packages bench
+.PHONY: $(SUITE_TARGETS) suites help quick typecheck fmt docs golden build install uninstall test-all run dist replay proto
 OPTIMISED := .build/release/swarmlab
 PREFIX ?= /usr/local
 # sh does not expand the tilde of PREFIX=~/.local.
@@ -56,7 +56,7 @@ uninstall:  ## remove what `install` wrote; labs stay
 
 lint:  ## lint Swift, shell, Python, JavaScript, C and the workflow, and check their types
 test-slow:  ## labs, lessons in a running lab, incidents, released folders and a short fuzz, on the quick build
-test-integration:  ## test the quick build with a browser, real engines, other people's clients, kills and the releases' results
+test-integration:  ## test the quick build with a browser, real engines, other people's clients, kills and the last release's guides
 macos:  ## type-check the sources and the tests for macOS, on Linux
 
 ## Before a release
@@ -69,16 +69,12 @@ test-all:  ## every suite, whether or not it has passed before
 dist: build  ## write an archive, a .deb and checksums into dist/
 	@sh scripts/dist
 
-record-release:  ## build the releases, and record their results; ARGS=NAME for one file of the corpus, or one family
-	@sh scripts/record-release $(ARGS)
-
 ## Single suites
 
 run:  ## list all suites and benchmarks; SUITE=NAME runs one
 	@sh scripts/suites/run $(SUITE)
 
 real:  ## run real containers on a Docker of the test's own, with both image stores; needs root
-compatibility:  ## compare results with those of the releases; ARGS=NAME for one file of the corpus, or one family
 released:  ## open the lab folders of earlier builds with the optimised build, and check that all is there
 history:  ## compare the histories of 50 seeds between processes, and the quick build with the optimised one
 packages:  ## run a swarm from each package, and from a git URL

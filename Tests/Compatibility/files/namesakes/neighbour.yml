@@ -1,3 +1,0 @@
-services:
-  app: {image: "nginx:1.27", networks: [public]}
-networks: {public: {external: true}}

@@ -1,2 +1,0 @@
-image: greeter
-serves: {8080: {page: "hello\n"}}

@@ -1,4 +1,0 @@
-#!/bin/sh
-set -e
-mkdir -p /srv/prepared
-exec dockerd-entrypoint.sh "$@"
