@@ -11,19 +11,29 @@ let testBuild: String? = Context.environment["SWARMLAB_TEST_BUILD"]
 /// Set by `.ci/run`. Elsewhere a warning is no error, because a newer Swift's warning must not stop a user.
 let warningsAreErrors: Bool = Context.environment["SWARMLAB_WARNINGS_ARE_ERRORS"] != nil
 
+/// Whether swarmlab is tested with this Swift. Any other gets only documented flags. `scripts/swiftpm.sh` has the same rule.
+#if compiler(>=6.3) && compiler(<6.4)
+  let isTestedSwift: Bool = Context.environment["SWARMLAB_UNTESTED_SWIFT", default: ""].isEmpty
+#else
+  let isTestedSwift: Bool = false
+#endif
+
+/// Generic machines (Raft, tables, queues) cross module borders; without this each call goes through a witness table.
+let crossModuleOptimisation: [String] = isTestedSwift ? ["-cross-module-optimization"] : []
+
 let standard: [SwiftSetting] =
   (warningsAreErrors ? [.treatAllWarnings(as: .error)] : []) + [
     .enableUpcomingFeature("ExistentialAny"),
     .enableUpcomingFeature("MemberImportVisibility"),
-    // Generic machines (Raft, tables, queues) cross module borders; without this each call goes through a witness table.
-    .unsafeFlags(["-cross-module-optimization", "-gnone"], .when(configuration: .release)),
+    .unsafeFlags(crossModuleOptimisation + ["-gnone"], .when(configuration: .release)),
   ]
 
 /// For the modules that buy the most speed per second of build time: these are optimised in the quick build too.
 let alwaysOptimised: [SwiftSetting] = standard + [.unsafeFlags(["-O"], .when(configuration: .debug))]
 
 /// For an optimised module whose users are not, and so inline nothing. They can then start before it is compiled.
-let optimisedOnItsOwn: [SwiftSetting] = alwaysOptimised + [.unsafeFlags(["-disable-cmo"], .when(configuration: .debug))]
+let optimisedOnItsOwn: [SwiftSetting] =
+  alwaysOptimised + (isTestedSwift ? [.unsafeFlags(["-disable-cmo"], .when(configuration: .debug))] : [])
 
 /// The quick build writes no index, but SwiftPM needs one of the test modules.
 let indexing: [SwiftSetting] =

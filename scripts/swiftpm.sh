@@ -13,6 +13,19 @@ fi
 # A plain `swift build` has other flags. If the two shared a folder, each would recompile what the other has built.
 quick_scratch=.build/quick
 
+# Whether swarmlab is tested with this Swift. Package.swift has the same rule.
+case $(swift --version 2>&1) in
+  *'Swift version 6.3' | *'Swift version 6.3'[!0-9]*) is_tested_swift=true ;;
+  *) is_tested_swift=false ;;
+esac
+[ -z "${SWARMLAB_UNTESTED_SWIFT:-}" ] || is_tested_swift=false
+
+# The flags below are internal to the compiler, or change its mode without SwiftPM's knowledge. They only save time.
+if [ "$is_tested_swift" = false ]; then
+  shared_flags='' quick_flags=''
+  return 0
+fi
+
 # LLVM's SLP vectoriser takes up to a fifth of an optimised module's time, on the code that copies large structs.
 shared_flags='-Xswiftc -Xllvm -Xswiftc -vectorize-slp=false'
 # LLVM's verifier looks for bugs of the compiler, and clang leaves it out too.

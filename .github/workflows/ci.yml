@@ -34,6 +34,31 @@ jobs:
           name: swarmlab-linux
           path: dist/
 
+  # What swift.org installs. It builds without the compiler's internal flags, and a warning is no error.
+  swift-6-4:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - build: make test test-slow
+            binary: swarmlab
+          - build: make build
+            binary: .build/release/swarmlab
+          # Unlike the scripts, this uses Swift Build.
+          - build: swift build
+            binary: .build/debug/swarmlab
+    container:
+      image: swift:6.4-trixie
+      options: --init
+    steps:
+      - uses: actions/checkout@v5
+      - run: sh scripts/ci-packages
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: ${{ matrix.build }}
+      - run: sh Tests/Integration/main-job.sh "$PWD/${{ matrix.binary }}"
+
   arm64:
     runs-on: ubuntu-24.04-arm
     timeout-minutes: 90

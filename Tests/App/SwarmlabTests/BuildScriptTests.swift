@@ -17,7 +17,7 @@ import Testing
         if sh "$folder/compile.sh" $compiler C out 2>messages; then exit 1; fi
         grep -q 'broken.c.*missing' messages
       done
-      """)
+      """, environment: Command.toolchainSettings)
   }
 
   @Test(

@@ -6,6 +6,11 @@ extension Command {
   static let repository = URL(fileURLWithPath: #filePath + "/../../../..").standardized.path
   static let path = ProcessInfo.processInfo.environment["PATH"] ?? "/usr/bin:/bin"
 
+  /// The variables by which `swift` and `clang` find their toolchain, when swiftly or Xcode has installed them.
+  static let toolchainSettings: [String: String] = ProcessInfo.processInfo.environment.filter {
+    $0.key.hasPrefix("SWIFTLY_") || ["DEVELOPER_DIR", "TOOLCHAINS"].contains($0.key)
+  }
+
   /// Set by the suite `clients`, which installs the outside programs that some tests need. None may be skipped then.
   static let requiresClients = ProcessInfo.processInfo.environment["SWARMLAB_REQUIRE_CLIENTS"] != nil
 
