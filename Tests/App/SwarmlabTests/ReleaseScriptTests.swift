@@ -14,8 +14,9 @@ import Testing
       """
       echo 'services: {web: {image: nginx, ports: ["80:80"], deploy: {replicas: 2}}}' >'my stack.yml'
       swarmlab experiment -c 'my stack.yml' --seeds 1 --fault 'kill-task s_web.1' --write-baseline baseline.yml >&2
-      export STACK=own SWARMLAB_ACTION_STACK='my stack.yml' BASELINE=baseline.yml REPORTS=out GITHUB_STEP_SUMMARY=summary.md
-      export ARGUMENTS='--seeds=1
+      export STACK=own SWARMLAB_ACTION_STACK='my stack.yml' SWARMLAB_ACTION_BASELINE=baseline.yml
+      export SWARMLAB_ACTION_REPORTS=out GITHUB_STEP_SUMMARY=summary.md
+      export SWARMLAB_ACTION_ARGUMENTS='--seeds=1
       --fault=kill-task s_web.1'
       act() { : >summary.md; sh '\(scripts)/action' >&2 && echo 0 || echo $?; grep -Eom1 'Passed|Failed|did not run' summary.md; }
       act; ls out
@@ -33,7 +34,8 @@ import Testing
       printf '#!/bin/sh\\necho "$3"; tar -czf "$9" release\\n' >mocks/gh
       printf '#!/bin/sh\\necho Linux\\n' >mocks/uname; chmod +x mocks/* release/bin/*
       for name in sh mktemp rm sed dirname tar gzip mkdir tee; do ln -s "$(command -v $name)" mocks; done
-      env PATH="$PWD/mocks" STACK=s.yml ARGUMENTS= EVENT_BASE=a1b2 REPORTS=out GITHUB_STEP_SUMMARY=summary.md sh '\(scripts)/action'
+      export SWARMLAB_ACTION_STACK=s.yml SWARMLAB_ACTION_EVENT_BASE=a1b2 SWARMLAB_ACTION_REPORTS=out
+      env PATH="$PWD/mocks" GITHUB_STEP_SUMMARY=summary.md sh '\(scripts)/action'
       """)
     #expect(result.lines.dropFirst() == ["v" + result.lines[0], "--against=a1b2"])
   }
@@ -42,10 +44,10 @@ import Testing
     let result = try Command().script(
       """
       mkdir mocks; printf '#!/bin/sh\\necho "${4#--against=}"\\n' >mocks/swarmlab; chmod +x mocks/swarmlab; PATH=$PWD/mocks:$PATH
-      export ARGUMENTS= REPORTS=../out GITHUB_STEP_SUMMARY=../summary.md DEFAULT_BRANCH=main
+      export SWARMLAB_ACTION_REPORTS=../out GITHUB_STEP_SUMMARY=../summary.md SWARMLAB_ACTION_DEFAULT_BRANCH=main
       export GITHUB_EVENT_NAME=push GITHUB_BASE_REF= GITHUB_REF_TYPE=branch
       commit() { git -c user.name=Test -c user.email=test@example.com commit -q --allow-empty "$@"; }
-      act() { GITHUB_REF_NAME=$1 EVENT_BASE=$2 sh '\(scripts)/action'; }
+      act() { GITHUB_REF_NAME=$1 SWARMLAB_ACTION_EVENT_BASE=$2 sh '\(scripts)/action'; }
       git init -q -b main origin; cd origin; commit -m first
       git cat-file -t "$(act main 0000)"
       commit -m second; old=$(git rev-parse HEAD); commit --amend -m amended
