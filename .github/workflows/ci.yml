@@ -22,6 +22,9 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5
+        with:
+          # The suite last-release reads the released guides from git.
+          fetch-depth: 0
       - run: sh scripts/ci-packages
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: mamba-org/setup-micromamba@v3
