@@ -115,12 +115,12 @@ def a_renamed_folder_stays_mounted(lab, engine):
     expect(lab.shell(f"{script}; {RUN} -v moved:/m busybox ls /m/moved/old").split(), ["one", "two"])
 
 
-def a_borrowed_folder_is_mounted(lab, engine):
+def an_uploaded_folder_is_mounted(lab, engine):
     (lab.folder / "site").mkdir()
     for text in ["first", "second"]:
         (lab.folder / "site/page").write_text(text)
         lab.check("shell", "--only-nodes", "-c", "scp -r site deploy@manager1:")
-        expect(lab.shell(f"{RUN} -v /root/site:/www busybox cat /www/page"), text)
+        expect(lab.shell(f"{RUN} -v /home/deploy/site:/www busybox cat /www/page"), text)
 
 
 def random_script(generator, writer, step_count):
@@ -176,7 +176,7 @@ def main():
             checks = [
                 each_node_has_its_own_folders, links_stay_on_the_node, volume_options_work,
                 simulated_containers_share_the_files, large_folders_stay_on_the_engine,
-                a_renamed_folder_stays_mounted, a_borrowed_folder_is_mounted,
+                a_renamed_folder_stays_mounted, an_uploaded_folder_is_mounted,
                 a_folder_is_shared_with_the_running_lab, shells_and_a_program_share_a_folder,
             ]
             run_checks(checks[-1:] if sys.argv[2:] else checks, lab, engine)

@@ -9,10 +9,10 @@ package struct OpenSSHCommandLine {
   /// The value of `-l` or of `-o User`.
   private var loginName: String?
 
-  /// Makes the home of `$USER`, and records the login. Release 1.2.0 made a link to `/root`, which becomes a copy of it.
+  /// Makes `$HOME`. In a lab that 1.2.0 has stored, that is a link to `/root`, which becomes a copy of it.
   private static let homeScript: String = [
     #"if [ "$(readlink "$HOME")" = /root ]; then cp -a /root "$HOME.new" && rm "$HOME" && mv "$HOME.new" "$HOME"; fi"#,
-    #"mkdir -p "$HOME" "\#(LoginHome.recordPath(of: "$USER"))" \#(LoginHome.recordPath(of: "root"))"#,
+    #"mkdir -p "$HOME""#,
   ].joined(separator: "; ")
 
   package var sessionUser: String { loginName ?? RemoteLocation(destination: operands.first ?? "").user ?? "root" }
@@ -38,7 +38,7 @@ package struct OpenSSHCommandLine {
   package func homeCommand(for remote: RemoteLocation) -> [String]? {
     let user: String = user(of: remote)
     if user == "root" { return nil }
-    return ["env", "HOME=" + LoginHome.path(of: user), "USER=" + user, "sh", "-c", Self.homeScript]
+    return ["env", "HOME=" + LoginHome.path(of: user), "sh", "-c", Self.homeScript]
   }
 
   /// Returns the path on a node that an operand of scp means.

@@ -27,6 +27,9 @@ public struct PersistedWorld: Sendable {
   /// Returns a machine's persisted disk; nil if the machine is new.
   func persistedNode(at index: Int) -> PersistedNodeState? { nodes.indices.contains(index) ? nodes[index] : nil }
 
+  /// Whether a world that starts from this state migrates its nodes' homes. A history that led to it cannot be replayed.
+  public var needsHomeMigration: Bool { nodes.contains { $0.engine.machineFiles.hasBorrowingHomes } }
+
   /// Captures the part of the world that survives a restart. Returns that state and its complete binary encoding. The
   /// encoding has the same format as an incremental change record.
   public static func captureAndEncode(of world: inout World) -> (PersistedWorld, [[UInt8]]) {

@@ -140,6 +140,9 @@ public struct World: Sendable {
       outsideFiles = persisted.outsideFiles
       realRecords = persisted.realRecords
       for case let node? in realRecords.paths.map(\.fileSystem.node) { shareRealLabFacts(with: HostID(node)) }
+      for host in hosts where self[host].engine.machineFiles.hasBorrowingHomes {
+        nodeSlots[host].node.mutateEngineWithoutEvents { $0.machineFiles.storeBorrowedFiles() }
+      }
       for (container, host) in fleet.machines {
         moveOutdatedSwarmStateAside(of: host, in: container)
         refreshNodeFiles(of: host, shownIn: container)

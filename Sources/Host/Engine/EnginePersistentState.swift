@@ -23,7 +23,7 @@ public struct EnginePersistentState: Sendable {
   var volumes: SortedMap<String, Volume> = [:]
   var networks: SortedMap<EngineNetworkID, EngineNetwork> = [:]
   /// The host's file system, which is the source of bind mounts.
-  var machineFiles = EnginePersistentState.freshMachine
+  package internal(set) var machineFiles = EnginePersistentState.freshMachine
   /// The number of times that an engine has booted from this disk. It makes each boot generate different random IDs.
   var boots: UInt64 = 0
   /// The next ephemeral host port to assign.

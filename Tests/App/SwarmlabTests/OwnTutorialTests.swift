@@ -17,7 +17,7 @@ import Testing
   @Test("a node's own shell has ssh, which needs port 22") func ssh() throws {
     let found = try lines(
       """
-      swarmlab exec boss bash -c 'echo sent | ssh deploy@hand "cat >note; hostname; exit 3"; echo $?; ssh hand cat note' </dev/null
+      swarmlab exec boss bash -c 'echo sent | ssh deploy@hand "cat >note; hostname; exit 3"; echo $?; ssh deploy@hand cat note' </dev/null
       swarmlab exec hand iptables -A INPUT -p tcp --dport 22 -j DROP </dev/null
       swarmlab exec boss ssh hand true </dev/null || echo $?
       """)

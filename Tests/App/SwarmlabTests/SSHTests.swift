@@ -64,15 +64,16 @@ import Testing
     #expect(found == ["worker1", "1", "other", "1", "worker1", "worker1", "worker1", "status 1", "unwritten"])
   }
 
-  @Test func aLoginsFilesAreInItsHomeAndInRoots() throws {
+  @Test func aLoginsFilesAreInItsOwnHomeOnly() throws {
     let found = try lines(
       """
       echo sent >f; scp f deploy@worker1:
       ssh deploy@worker1 'echo typed >g; docker run --rm -v $PWD:/h alpine sh -c "echo bound >/h/h"' >&2
-      ssh worker1 'echo $(cat /root/f /root/g /root/h); echo $(cat /home/deploy/f /home/deploy/g /home/deploy/h)'
+      ssh worker1 'echo root has: $(ls); echo $(cat /home/deploy/f /home/deploy/g /home/deploy/h); touch r'
+      ssh deploy@worker1 'test -e r || echo no r'
       ssh worker1 'mkdir /home/old; echo kept >/home/old/f'; ssh old@worker1 cat f
       """)
-    #expect(found == ["sent typed bound", "sent typed bound", "kept"])
+    #expect(found == ["root has:", "sent typed bound", "no r", "kept"])
   }
 
   @Test func noLoginChangesTheFilesOfAnother() throws {

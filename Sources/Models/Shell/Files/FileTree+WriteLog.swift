@@ -42,13 +42,11 @@ extension FileTree {
     return changes
   }
 
-  /// Runs a change that only brings this tree in line with another. Its steps are no program's operations, so neither
-  /// the real engine nor another login's home repeats them.
+  /// Runs a change that only brings this tree in line with another. Its steps are no program's operations, so the
+  /// real engine does not repeat them.
   package mutating func whileMirroring(_ change: (inout FileTree) -> Void) {
     updateLog { $0.operations = nil }
-    let wasMirroring = exchange(&isMirroring, with: true)
     change(&self)
-    isMirroring = wasMirroring
   }
 
   var realOperationCount: Int { writeLog?.value.realOperationCount ?? 0 }

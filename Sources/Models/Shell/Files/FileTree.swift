@@ -17,8 +17,6 @@ public struct FileTree: Sendable, Equatable {
   /// The `umask` of the process that is using the tree.
   var creationMask: UInt16 = FileTree.defaultCreationMask
   static let defaultCreationMask: UInt16 = 0o022
-  /// Whether `whileMirroring` is running.
-  var isMirroring: Bool = false
   /// The user whose permissions apply; nil for unrestricted access. Not archived, and ignored by `==`.
   var user: UserIdentity?
   /// The virtual files in `/proc` and `/sys`, which stored entries override. Not archived, and ignored by `==`.
@@ -43,8 +41,7 @@ public struct FileTree: Sendable, Equatable {
 
   private func storedOrVirtualEntry(_ resolvedPath: String) -> FileEntry? {
     if let entry = entries[resolvedPath] { return entry }
-    if ProcAndSysFiles.isUnderProcOrSys(resolvedPath) { return kernel?.make().entries[resolvedPath] }
-    return entries[pathOfStoredEntry(for: resolvedPath)]
+    return ProcAndSysFiles.isUnderProcOrSys(resolvedPath) ? kernel?.make().entries[resolvedPath] : nil
   }
 
   /// Returns the entry at `path`, following symbolic links, or nil if there is none.
@@ -86,8 +83,7 @@ public struct FileTree: Sendable, Equatable {
     guard let entry = storedOrVirtualEntry(real) else { throw .notFound }
     guard entry.isDirectory else { throw .notDirectory }
     try checkAccess(.read, to: real)
-    let names = storedNames(in: pathOfStoredEntry(for: real))
-    if real == "/root" { return (names + borrowedNames(in: real)).sorted() }
+    let names = storedNames(in: real)
     guard ProcAndSysFiles.isUnderProcOrSys(real + "/"), let shown = try? kernel?.make().listDirectory(real) else {
       return names
     }
@@ -121,15 +117,6 @@ public struct FileTree: Sendable, Equatable {
     _ path: String, contents bytes: [UInt8], mode: UInt16? = nil, at now: Instant
   ) throws(FileError) {
     let real = try resolvePathForWriting(path)
-    let old = entries[real]
-    try setContents(of: real, to: bytes, mode: mode, at: now)
-    lendNewEntry(at: real, replacing: old)
-  }
-
-  private mutating func setContents(of real: String, to bytes: [UInt8], mode: UInt16?, at now: Instant)
-    throws(FileError)
-  {
-    if !isDirectory(real) { try copyIfBorrowed(real) }
     switch entries[real]?.content {
     case .directory: throw .isDirectory
     case .file, .unloaded:
@@ -147,42 +134,30 @@ public struct FileTree: Sendable, Equatable {
     }
   }
 
-  private mutating func create(_ entry: FileEntry, at real: String, as kind: FileOperation.Kind) throws(FileError) {
-    try insertEntry(entry, at: real, as: kind)
-    lendNewEntry(at: real, replacing: nil)
-  }
-
   /// Replaces a file's contents with the checks that apply when another file is renamed to `path`.
   mutating func replaceFile(_ path: String, contents bytes: [UInt8], at now: Instant) throws(FileError) {
     try checkRemovable(try resolveSymlinks(path))
     let writer = user.take()
     defer { user = writer }
-    let real = try resolvePathForWriting(path)
-    let old = entries[real]
-    try setContents(of: real, to: bytes, mode: nil, at: now)
-    lendChange(at: real, from: old)
+    try write(path, contents: bytes, at: now)
   }
 
   /// Appends bytes to the file at `path`, creating the file if needed.
   public mutating func append(_ path: String, contents bytes: [UInt8], at now: Instant) throws(FileError) {
     let real = try resolvePathForWriting(path)
-    try copyIfBorrowed(real)
     guard let entry = entries[real] else {
-      return try create(FileEntry(.file(bytes), mode: 0o666 & ~creationMask, modified: now), at: real, as: .append)
+      return try insertEntry(FileEntry(.file(bytes), mode: 0o666 & ~creationMask, modified: now), at: real, as: .append)
     }
     if entry.isDirectory { throw .isDirectory }
     if entry.isUnloaded { throw .unloaded }
     try checkAccess(.write, to: real)
     try accountForSizeChange(ofBytes: bytes.count)
-    // Keeping the old bytes makes each append copy them.
-    let old = hasBorrowedCopy(of: real) ? entry : nil
     entries.update(real) { entry in
       entry.content.append(bytes)
       entry.modified = now
     }
     logWrite(.content, at: real)
     logOperation(.append, at: real, bytes: bytes)
-    lendChange(at: real, from: old)
   }
 
   /// Creates a directory. With `parents`, it behaves like `mkdir -p`.
@@ -196,7 +171,7 @@ public struct FileTree: Sendable, Equatable {
         prefix += "/" + part
         guard let there = entry(prefix) else {
           let real = try resolvePathForWriting(prefix)
-          try create(FileEntry(.directory, mode: mode, modified: now), at: real, as: .createIfMissing)
+          try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: real, as: .createIfMissing)
           continue
         }
         if !there.isDirectory { throw .notDirectory }
@@ -205,23 +180,21 @@ public struct FileTree: Sendable, Equatable {
     }
     let real = try resolvePathForWriting(path)
     if entries.contains(real) { throw .exists }
-    try create(FileEntry(.directory, mode: mode, modified: now), at: real, as: .create)
+    try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: real, as: .create)
   }
 
   /// Creates a symbolic link at `path` that points to `target`.
   public mutating func createSymlink(_ path: String, to target: String, at now: Instant) throws(FileError) {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
-    try copyIfBorrowed(FileTree.parentDirectory(of: real))
     if entries.contains(real) { throw .exists }
     _ = try resolvePathForWriting(path, followingFinalSymlink: false)
-    try create(FileEntry(.link(target), mode: 0o777, modified: now), at: real, as: .create)
+    try insertEntry(FileEntry(.link(target), mode: 0o777, modified: now), at: real, as: .create)
   }
 
   /// Removes the entry at `path`. A non-empty directory requires `recursive`. With `mustExist`, it is also
   /// an error if a real program has removed the entry first.
   public mutating func remove(_ path: String, recursive: Bool = false, mustExist: Bool = false) throws(FileError) {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
-    try copyIfBorrowed(real)
     guard let entry = entries[real] else { throw .notFound }
     if real == "/" { throw .notPermitted }
     try checkRemovable(real)
@@ -229,21 +202,15 @@ public struct FileTree: Sendable, Equatable {
       let inside = descendantPaths(of: real)
       if !inside.isEmpty && !recursive { throw .notEmpty }
       for key in inside where user != nil { try checkAccess(.write, to: FileTree.parentDirectory(of: key)) }
-      for key in inside {
-        removeBorrowedCopies(of: key)
-        removeEntry(key)
-      }
+      for key in inside { removeEntry(key) }
     }
-    removeBorrowedCopies(of: real)
     logRemoval(of: real, recursive: recursive, mustExist: mustExist)
     removeEntry(real)
-    stopBorrowing(real)
   }
 
   /// Moves `source` to `target`, replacing an existing file or empty directory.
   public mutating func move(_ source: String, to target: String) throws(FileError) {
     let from = try resolveSymlinks(source, followingFinalSymlink: false)
-    try copyIfBorrowed(from)
     guard let entry = entries[from] else { throw .notFound }
     try checkRemovable(from)
     let to = try resolvePathForWriting(target, followingFinalSymlink: false)
@@ -252,7 +219,6 @@ public struct FileTree: Sendable, Equatable {
     if to.hasPrefix(from + "/") { throw .invalid }
     let moved = [from] + descendantPaths(of: from)
     if moved.contains(where: { entries[existing: $0].isUnloaded }) { throw .unloaded }
-    let editsBorrowedFile = isBorrowedByRoot(to) && !entry.isDirectory
     if let there = entries[to] {
       if there.isDirectory && !descendantPaths(of: to).isEmpty { throw .notEmpty }
       if there.isDirectory && !entry.isDirectory { throw .isDirectory }
@@ -260,14 +226,11 @@ public struct FileTree: Sendable, Equatable {
     }
     logRename(of: from, to: to)
     for key in moved {
-      removeBorrowedCopies(of: key)
       let newKey = to + key.dropFirst(from.count)
       entries[newKey] = entries.removeValue(key)
       logWrite(.content, at: key)
       logWrite(.content, at: newKey)
-      if editsBorrowedFile { markAsBorrowedCopy(newKey) } else { lendNewEntry(at: newKey, replacing: nil) }
     }
-    stopBorrowing(from)
   }
 
   /// Sets the permission bits of the entry at `path`.
@@ -275,13 +238,11 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolveSymlinks(path)
     try checkWritable(real)
     if !currentUserOwns(real) { throw .notPermitted }
-    try copyIfBorrowed(real)
     guard let old = entries[real] else { throw .notFound }
     entries[existing: real].mode = mode
     logWrite(.attributes, at: real)
     if mode == old.mode { return }
     logOperation(.setOwnerAndMode, at: real)
-    lendChange(at: real, from: old)
   }
 
   /// Sets the owner and group of the entry at `path`, without following a final symbolic link.
@@ -289,7 +250,6 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
     try checkWritable(real)
     if !mayChangeOwner(of: real, to: user, group: group) { throw .notPermitted }
-    try copyIfBorrowed(real)
     let found: Void? = entries.update(real) {
       $0.user = user
       $0.group = group
@@ -360,7 +320,6 @@ public struct FileTree: Sendable, Equatable {
   public mutating func touch(_ path: String, at now: Instant) throws(FileError) {
     let real = try resolvePathForWriting(path)
     if !currentUserOwns(real) { try checkAccess(.write, to: real) }
-    try copyIfBorrowed(real)
     if entries.update(real, { $0.modified = now }) == nil { try append(path, contents: [], at: now) }
     logWrite(.attributes, at: real)
   }
@@ -412,7 +371,7 @@ public struct FileTree: Sendable, Equatable {
   }
 
   /// Resolves a path for writing. Its parent directory must exist, but the file need not.
-  private mutating func resolvePathForWriting(_ path: String, followingFinalSymlink followingLast: Bool = true)
+  private func resolvePathForWriting(_ path: String, followingFinalSymlink followingLast: Bool = true)
     throws(FileError)
     -> String
   {
@@ -428,7 +387,6 @@ public struct FileTree: Sendable, Equatable {
     let parent = slash == real.startIndex ? "/" : String(real[..<slash])
     guard let directory = storedOrVirtualEntry(parent) else { throw .notFound }
     if !directory.isDirectory { throw .notDirectory }
-    try copyIfBorrowed(parent)
     return real
   }
 
@@ -438,7 +396,7 @@ public struct FileTree: Sendable, Equatable {
   {
     // Fast path: most paths contain no link, so one lookup is enough.
     let plain = FileTree.normalizedPath(path)
-    let stored = entries[plain] ?? entries[pathOfStoredEntry(for: plain)]
+    let stored = entries[plain]
     if let entry = stored, !followingLast || !entry.isLink { return plain }
     if plain.utf8.count > FileTree.longestPath { throw .nameTooLong }
     // A new name in an existing directory contains no link either.
@@ -456,7 +414,7 @@ public struct FileTree: Sendable, Equatable {
         continue
       }
       let here = "/" + (done + [part]).joined(separator: "/")
-      let entry = entries[pathOfStoredEntry(for: here)]
+      let entry = entries[here]
       guard case .link(let target)? = entry?.content, followingLast || !rest.isEmpty else {
         if let entry, !entry.isDirectory, !rest.isEmpty { throw .notDirectory }
         done.append(part)

@@ -453,10 +453,7 @@ struct WordExpander {
             && pattern.matches(name)
             && (isLast || files.isDirectory(FileTree.absolutePath(name, from: directory)))
         }
-        var names = ((try? files.listDirectory(directory)) ?? []).filter(matches)
-        // A pattern that asks for certain files finds borrowed ones, as their names do. A listing does not.
-        let isListing = ["*", ".*"].contains(text)
-        if names.isEmpty, !isListing { names = files.borrowedNames(in: directory).filter(matches) }
+        let names = ((try? files.listDirectory(directory)) ?? []).filter(matches)
         return names.map { prefix + $0 + (isLast ? "" : "/") }
       }
     }

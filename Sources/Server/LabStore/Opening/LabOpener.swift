@@ -130,7 +130,9 @@ package struct LabOpener {
     }
     serverState.isStopped = false
     serverState.hasGap = false
-    let reached = (try? state.decodeWorld(plan: plan, path: folder.disksPath))?.now ?? .zero
+    let stored = try? state.decodeWorld(plan: plan, path: folder.disksPath)
+    if state.damage == nil, stored?.needsHomeMigration == true { throw .refused("the lab's homes must be migrated.") }
+    let reached = stored?.now ?? .zero
     var watched = Instant.zero
     // A restore starts all the tasks of a swarm within one virtual second, which is no hang.
     let step: Duration = plan.catalog.captured == nil ? .seconds(1) : .milliseconds(1)

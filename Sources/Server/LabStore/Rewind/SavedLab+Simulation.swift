@@ -15,7 +15,8 @@ extension SavedLab {
   package func restoreSimulation() throws(LabError) -> (simulation: Simulation, isBooting: Bool) {
     let state = try readState(named: "disks")
     let persisted = try state.decodeWorld(plan: plan, path: "disks")
-    let canReplay = !state.serverState.hasGap && state.serverState.work < Self.longestReplay
+    let canReplay =
+      !state.serverState.hasGap && state.serverState.work < Self.longestReplay && !persisted.needsHomeMigration
     if canReplay, let simulation = try? replayHistory(until: persisted.now) { return (simulation, false) }
     return (LabServerSimulation(plan, from: persisted, epoch: state.serverState.epoch &+ 1).simulation, true)
   }

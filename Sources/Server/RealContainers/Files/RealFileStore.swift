@@ -216,18 +216,6 @@ import World
     }
   }
 
-  /// Gives a home its own copy of what it borrows at a path. The caller has entered the queue.
-  func storeBorrowedEntries(at path: LabPath) async throws {
-    if isOnMachine(path) { return }
-    let hasStored = try await lab.run { lab in
-      let files = lab.currentWorld.files(in: path.fileSystem)
-      guard let changes = files?.changes(toStoreBorrowedEntriesAt: path.path), !changes.isEmpty else { return false }
-      lab.apply(.changedFiles(path.fileSystem, changes))
-      return true
-    }
-    if hasStored { try await synchronize() }
-  }
-
   /// Makes a missing folder, and takes it over. The caller has entered the queue.
   func createFolder(at path: LabPath) async throws {
     try await takeOver(path)

@@ -236,7 +236,6 @@ import SimBase
 
   /// Resolves a path's links within a file system. On a node's disk, `volumes/NAME/_data` leads into that volume.
   private func follow(_ requested: String, from root: LabPath) async throws -> (path: LabPath, exists: Bool) {
-    try await files.storeBorrowedEntries(at: root.appending(requested))
     var current = root
     var rest = requested.split(separator: "/").map(String.init)[...]
     var linkCount = 0

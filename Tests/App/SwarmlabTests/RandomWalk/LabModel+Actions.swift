@@ -218,13 +218,7 @@ extension LabModel {
       state.facts[key] = nil
       script = "ssh \(user)@\(node) rm -f \(name)"
     }
-    return [script, redeploy(action.text, on: node)].map { "swarmlab shell --only-nodes -c '\($0)'" }
-  }
-
-  /// Root edits a login's upload. Whatever has happened since the last time, it must find the new one.
-  private func redeploy(_ text: String, on node: String) -> String {
-    "ssh \(Facts.logins[1])@\(node) \"echo \(text)-SITE >stack\" && "
-      + "ssh root@\(node) \"sed -i.old s/SITE/shop/ stack; rm stack.old; grep -qx \(text)-shop stack\""
+    return ["swarmlab shell --only-nodes -c '\(script)'"]
   }
 
   /// Looks at a node, or sets modes there. Neither changes a fact.

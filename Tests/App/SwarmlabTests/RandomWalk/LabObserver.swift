@@ -94,9 +94,7 @@ struct LabObserver {
     for user in Facts.logins {
       let home = LoginHome.path(of: user)
       for name in (try? files.listDirectory(home)) ?? [] where name.hasPrefix("walk") {
-        let text = files.readText("\(home)/\(name)")?.trimmed() ?? ""
-        let isBorrowed = user == "root" && Facts.logins.dropFirst().contains { text.hasPrefix($0) }
-        if !isBorrowed { facts["home \(node):\(user)/\(name)"] = text }
+        facts["home \(node):\(user)/\(name)"] = files.readText("\(home)/\(name)")?.trimmed() ?? ""
       }
     }
     for name in try files.listDirectory("/var/lib/docker/volumes") {
