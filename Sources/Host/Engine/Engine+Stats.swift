@@ -18,12 +18,12 @@ public struct ContainerStats: Sendable, Hashable {
   public var systemNanoseconds: UInt64
   /// Memory in use, in bytes.
   public var memory: UInt64
-  /// Peak memory usage, in bytes.
-  public var memoryPeak: UInt64
   /// The container's memory limit, or else the machine's memory, in bytes.
   public var memoryLimit: UInt64
   /// The number of processes in the container.
   public var processes: Int
+  /// The greatest number of processes that the container may have; `UInt64.max` if it has no limit.
+  public var processLimit: UInt64
   /// The traffic counters of each interface, in the order in which the networks were joined.
   public var interfaces: [InterfaceTraffic]
 
@@ -84,9 +84,10 @@ extension Engine {
     let ran = now - (container.state.startedAt ?? now)
     let isUp = container.state.status == .running || container.state.status == .paused
     let limit = container.host.value.memory > 0 ? UInt64(container.host.value.memory) : config.memory
+    let processLimit = container.host.value.pidsLimit ?? 0
     var stats = ContainerStats(
-      cpuNanoseconds: 0, systemNanoseconds: UInt64(now.nanoseconds) * UInt64(config.cpus), memory: 0, memoryPeak: 0,
-      memoryLimit: limit, processes: 0, interfaces: [])
+      cpuNanoseconds: 0, systemNanoseconds: UInt64(now.nanoseconds) * UInt64(config.cpus), memory: 0,
+      memoryLimit: limit, processes: 0, processLimit: processLimit > 0 ? UInt64(processLimit) : .max, interfaces: [])
     if !isUp { return stats }
     let weight = FNV.hash(container.config.value.image)
     let seconds = UInt64(max(0, ran.seconds))
@@ -98,7 +99,6 @@ extension Engine {
     // Memory held by shell processes is counted in whole mebibytes.
     let held = UInt64(memory.running[number]?.simulated?.process?.lastMeasuredMemory ?? 0) & ~0xF_FFFF
     stats.memory = min(limit, base + held + seconds % 60 * 4_096)
-    stats.memoryPeak = min(limit, base + 4_800_000)
     for index in container.endpoints.indices where container.endpoints[index].address != nil {
       stats.interfaces.append(
         ContainerStats.InterfaceTraffic(

@@ -26,7 +26,8 @@ struct BodyComparison {
   /// The fields that show the recording machines' registry mirror and cgroup v1, which a lab does not have.
   private static let setUpFields: [String] = [
     ".RegistryConfig.IndexConfigs", ".RegistryConfig.Mirrors", ".OomKillDisable",
-    ".HostConfig.CgroupnsMode",
+    ".HostConfig.CgroupnsMode", ".KernelMemory", ".KernelMemoryTCP", ".pids_stats.limit", ".blkio_stats",
+    ".cpu_stats.cpu_usage.percpu_usage", ".memory_stats.max_usage", ".memory_stats.stats",
   ]
 
   private mutating func objects(_ expected: [JSON.Field], _ actual: [JSON.Field], _ path: String) {

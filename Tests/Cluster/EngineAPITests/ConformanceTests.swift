@@ -111,7 +111,8 @@ import Testing
       cluster: try #require(swarm.store.cluster), nodes: 3, managers: swarm.raft.members.count)
     let ours = try JSON.parse(SimulatedAPIResponse.infoResponse(info).responseWithCalendarDates(using: .fixed).body)
     let theirs = RecordedSwarm.answer("/info")
-    #expect(keys(ours) == keys(theirs))
+    // The recorded engines had cgroup v1.
+    #expect(keys(ours) == keys(theirs).filter { $0 != "KernelMemoryTCP" })
     // Versions before 1.50 get more, and all of it by name.
     let older = try JSON.parse(
       SimulatedAPIResponse.infoResponse(info, for: APIVersion("1.44")).responseWithCalendarDates(using: .fixed).body)

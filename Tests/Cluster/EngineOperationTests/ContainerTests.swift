@@ -109,13 +109,30 @@ private func boxes() throws -> EngineAPIFixture {
     #expect(top["Titles"] == Recorded.answer("/containers/plain-box/top")["Titles"])
     #expect(top["Processes"][0][4] == "00:00" && top["Processes"][0][7] == "sleep 100000")
     let path = "/containers/plain-box/stats?stream=false&one-shot=true"
-    #expect(form(try bench.get(path)) == form(Recorded.answer(path)))
+    let one = try bench.get(path)
+    #expect(one.fields?.map(\.key) == Recorded.answer(path).fields?.map(\.key))
+    for key in ["precpu_stats", "networks"] { #expect(form(one[key], key) == form(Recorded.answer(path)[key], key)) }
     let two = try bench.get("/containers/plain-box/stats?stream=false")
     #expect(two["name"] == "/plain-box" && two["preread"] != "0001-01-01T00:00:00Z")
     let spent = (two["cpu_stats"], two["precpu_stats"])
     #expect(spent.0["cpu_usage"]["total_usage"].int ?? 0 > spent.1["cpu_usage"]["total_usage"].int ?? 0)
     let stream = bench.open("GET", "/containers/plain-box/stats")
     #expect(JSON.parseStream(bench.read(stream, for: .milliseconds(3_500))).count == 4)
+  }
+
+  /// The recorded engines had cgroup v1. Source: moby/moby `daemon/stats_unix.go` (`statsV2`).
+  @Test("stats have the fields of cgroup v2") func controlGroups() throws {
+    var bench = try boxes()
+    let stats = try bench.get("/containers/plain-box/stats?stream=false&one-shot=true")
+    let memory = stats["memory_stats"]
+    #expect(memory.fields?.map(\.key) == ["usage", "stats", "limit"])
+    #expect(memory["stats"].fields?.count == 31)
+    let parts: [Int64] = ["anon", "file"].compactMap { memory["stats"][$0].int }
+    #expect(parts.reduce(0, +) == memory["usage"].int)
+    #expect(
+      stats["cpu_stats"]["cpu_usage"].fields?.map(\.key) == ["total_usage", "usage_in_kernelmode", "usage_in_usermode"])
+    #expect(stats["blkio_stats"].fields?.map(\.value) == Array(repeating: JSON.null, count: 8))
+    #expect(stats["pids_stats"]["limit"].double == Double(UInt64.max))
   }
 
   @Test("logs come line by line in frames, with timestamps if asked for, and with a tail") func logs() throws {

@@ -209,13 +209,13 @@ extension JSONWriter {
     }
   }
 
+  /// Docker omits `KernelMemory` and `KernelMemoryTCP`, which cgroup v2 lacks.
   private mutating func writeKernelFeatures(for version: APIVersion, isDebugEnabled isDebugging: Bool) {
     let abilities: [StaticString] = [
-      "MemoryLimit", "SwapLimit", "KernelMemoryTCP", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
+      "MemoryLimit", "SwapLimit", "CpuCfsPeriod", "CpuCfsQuota", "CPUShares", "CPUSet", "PidsLimit",
       "IPv4Forwarding",
     ]
     for key in abilities { field(key, true) }
-    if version < APIVersion("1.42") { field("KernelMemory", true) }
     if version < APIVersion("1.50") {
       field("BridgeNfIptables", false)
       field("BridgeNfIp6tables", false)

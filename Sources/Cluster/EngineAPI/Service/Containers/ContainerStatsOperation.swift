@@ -92,9 +92,9 @@ struct ContainerStatsSample {
 }
 
 extension JSONWriter {
-  /// Writes a stats sample. Source: moby/moby `api/types/container/stats.go`.
+  /// Writes a stats sample, with the counters of cgroup v2.
   ///
-  /// **Differs from Docker:** the counters have the names of cgroup v1, because programs read them from earlier builds.
+  /// Source: moby/moby `api/types/container/stats.go`, `daemon/stats_unix.go` (`statsV2`).
   mutating func writeStats(_ view: ContainerStatsSample, for version: APIVersion) {
     object { writer in
       if let container = view.name {
@@ -104,11 +104,13 @@ extension JSONWriter {
       if version.isAtLeast(minor: 52) { writer.field("os_type", "linux") }
       writer.writeDateOrZeroTime("read", view.now == nil ? nil : view.at)
       writer.writeDateOrZeroTime("preread", view.before?.at)
-      writer.object("pids_stats") { $0.writeUnlessZero("current", Int64(view.now?.processes ?? 0)) }
+      writer.object("pids_stats") { writer in
+        writer.writeUnlessZero("current", Int64(view.now?.processes ?? 0))
+        writer.writeUnlessZero("limit", view.now?.processLimit ?? 0)
+      }
+      // Only the first list exists on cgroup v2, and it is null until the container has used a block device.
       writer.object("blkio_stats") { writer in
-        for key in ContainerStatsJSONKeys.blockDevices {
-          if view.now == nil { writer.writeNullField(key) } else { writer.field(key, [String]()) }
-        }
+        for key in ContainerStatsJSONKeys.blockDevices { writer.writeNullField(key) }
       }
       writer.field("num_procs", 0)
       writer.object("storage_stats") { _ in }
@@ -125,15 +127,13 @@ extension JSONWriter {
   }
 
   private mutating func writeCPUStats(_ stats: ContainerStats?, cpus: Int) {
-    let total = stats?.cpuNanoseconds ?? 0
+    // The kernel counts in microseconds.
+    let microseconds = (stats?.cpuNanoseconds ?? 0) / 1_000
+    let inKernel = microseconds / 3
     object("cpu_usage") { writer in
-      writer.field("total_usage", total)
-      if stats != nil {
-        writer.field("percpu_usage") { $0.array(Array(0..<cpus)) { $0.writeInt($1 == 0 ? Int64(total) : 0) } }
-      }
-      // The kernel counts these in hundredths of a second.
-      writer.field("usage_in_kernelmode", total / 3 / 10_000_000 * 10_000_000)
-      writer.field("usage_in_usermode", total / 2 / 10_000_000 * 10_000_000)
+      writer.field("total_usage", microseconds * 1_000)
+      writer.field("usage_in_kernelmode", inKernel * 1_000)
+      writer.field("usage_in_usermode", (microseconds - inKernel) * 1_000)
     }
     if let stats {
       field("system_cpu_usage", stats.systemNanoseconds)
@@ -146,18 +146,14 @@ extension JSONWriter {
 
   private mutating func writeMemoryStats(_ stats: ContainerStats) {
     field("usage", stats.memory)
-    field("max_usage", stats.memoryPeak)
     object("stats") { writer in
       let cache = stats.memory / 10
       let resident = stats.memory - cache
       for key in ContainerStatsJSONKeys.memory {
         switch key.description {
-        case "hierarchical_memory_limit", "hierarchical_memsw_limit": writer.field(key, 9_223_372_036_854_771_712)
-        case "cache", "total_cache", "active_file", "total_active_file": writer.field(key, cache)
-        case "rss", "total_rss", "inactive_anon", "total_inactive_anon": writer.field(key, resident)
-        case "pgfault", "total_pgfault": writer.field(key, 1_400 + stats.memory / 4_096)
-        case "pgpgin", "total_pgpgin": writer.field(key, 1_000 + stats.memory / 4_096)
-        case "pgpgout", "total_pgpgout": writer.field(key, 1_000)
+        case "file", "active_file": writer.field(key, cache)
+        case "anon", "active_anon": writer.field(key, resident)
+        case "pgfault": writer.field(key, 1_400 + stats.memory / 4_096)
         default: writer.field(key, 0)
         }
       }
@@ -184,10 +180,10 @@ private enum ContainerStatsJSONKeys {
   ]
   static let throttling: [StaticString] = ["periods", "throttled_periods", "throttled_time"]
   static let memory: [StaticString] = [
-    "active_anon", "active_file", "cache", "dirty", "hierarchical_memory_limit", "hierarchical_memsw_limit",
-    "inactive_anon", "inactive_file", "mapped_file", "pgfault", "pgmajfault", "pgpgin", "pgpgout", "rss", "rss_huge",
-    "total_active_anon", "total_active_file", "total_cache", "total_dirty", "total_inactive_anon",
-    "total_inactive_file", "total_mapped_file", "total_pgfault", "total_pgmajfault", "total_pgpgin", "total_pgpgout",
-    "total_rss", "total_rss_huge", "total_unevictable", "total_writeback", "unevictable", "writeback",
+    "active_anon", "active_file", "anon", "anon_thp", "file", "file_dirty", "file_mapped", "file_writeback",
+    "inactive_anon", "inactive_file", "kernel_stack", "pgactivate", "pgdeactivate", "pgfault", "pglazyfree",
+    "pglazyfreed", "pgmajfault", "pgrefill", "pgscan", "pgsteal", "shmem", "slab", "slab_reclaimable",
+    "slab_unreclaimable", "sock", "thp_collapse_alloc", "thp_fault_alloc", "unevictable", "workingset_activate",
+    "workingset_nodereclaim", "workingset_refault",
   ]
 }
