@@ -29,12 +29,9 @@ struct ExplanationPrinter {
   }
 
   private var subjectLines: [String] {
-    let findings = explanation["findings"].elements
-    let causes = findings.flatMap { lines(of: $0, marker: "  - ") }
-    // The server of a lab that an earlier release started has only `causes`.
-    let plain = findings.isEmpty ? explanation["causes"].strings.map { "  - " + $0 } : []
+    let causes = explanation["findings"].elements.flatMap { lines(of: $0, marker: "  - ") }
     let hasProblems = explanation["problems"] != 0
-    return causes + plain + faultLines + (hasProblems ? [] : coverageLines) + treatmentLines(of: explanation)
+    return causes + faultLines + (hasProblems ? [] : coverageLines) + treatmentLines(of: explanation)
   }
 
   private var swarmLines: [String] {

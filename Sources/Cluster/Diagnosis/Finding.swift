@@ -56,8 +56,6 @@ package struct Finding {
   var mattersForItsNode: Bool = false
   /// Whether it has ended by itself, as a rollback has, so that there is nothing to try.
   package var isOver: Bool = false
-  /// Whether it tells of tasks that failed earlier, in a service that has all its tasks now.
-  package var isOfEarlierTasks: Bool = false
   /// How long a remedy may take to work.
   package var settlingTime: Duration = .minutes(3)
   /// How long all must then stay well, before the remedy counts as a cure.

@@ -15,7 +15,7 @@ extension Explanation {
     let gapNotice: String? = gapRule.explain(hasPassed: true, restingOn: gaps)
     let head: JSON = [
       "kind": .string(subject.kind), "name": .string(subject.name), "source": .string(evidence.source.rawValue),
-      "healthy": .bool(isHealthy),
+      "healthy": .bool(!findings.contains { $0.isProblem || $0.isOpen }),
       "problems": .int(Int64(findings.count(where: \.isProblem))), "state": .string(diagnosis.state(of: subject)),
       "causes": Self.json(of: findings.flatMap(\.withEffects).map(\.cause.evidence)),
       "findings": .array(findings.indices.map(jsonOfFinding)), "checked": Self.json(of: coverage.checked),
@@ -23,14 +23,6 @@ extension Explanation {
       "gapNotice": gapNotice.map { .string("What the real programs do. " + $0) } ?? .null,
     ]
     return .object((head.fields ?? []) + treatment.jsonFields(manager: evidence.managerName))
-  }
-
-  /// A service that runs in full is healthy whatever befell its earlier tasks, unless more of them are going to fail.
-  private var isHealthy: Bool {
-    findings.filter { $0.isProblem || $0.isOpen }.allSatisfy { finding in
-      subject != .swarm && finding.withEffects.allSatisfy(\.isOfEarlierTasks)
-        && (finding.isOver || treatment.isInOrderAlready)
-    }
   }
 
   private func jsonOfFinding(at index: Int) -> JSON {

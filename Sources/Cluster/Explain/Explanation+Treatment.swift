@@ -97,7 +97,6 @@ extension Explanation {
       let wait = trial.recoveries[position] ?? .zero
       let gain = wait > .zero ? "\(goals[position].phrase) after \(wait.seconds) s" : "it passes within a minute"
       treatments[index] = Treatment("It needs no help: left alone, \(gain).")
-      treatments[index]?.isInOrderAlready = wait == .zero
     }
     addForeseenProblems(from: trial.diagnosis)
   }

@@ -12,8 +12,6 @@ struct Treatment {
   var cure: [Remedy] = []
   /// Advice, and commands that were not tried or are not enough.
   var suggestions: [Remedy] = []
-  /// Whether all was in order from the start of a trial without a remedy, and stayed so.
-  var isInOrderAlready: Bool = false
 
   private static let suggestionLimit: Int = 3
 

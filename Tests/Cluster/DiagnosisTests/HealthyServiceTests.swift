@@ -64,16 +64,13 @@ import Testing
   }
 
   @Test(arguments: [
-    (
-      "web --update-failure-action rollback nginx; sleep 20; docker service update -d --entrypoint false web\npass 1m",
-      true
-    ),
-    ("web nginx\npass 2m\nchaos kill-task web.1\npass 2m\nchaos kill-task web.1", true),
-    ("web alpine sh -c 'sleep 100; exit 1'\npass 5m", false),
+    "web --update-failure-action rollback nginx; sleep 20; docker service update -d --entrypoint false web\npass 1m",
+    "web nginx\npass 2m\nchaos kill-task web.1\npass 2m\nchaos kill-task web.1",
+    "web alpine sh -c 'sleep 100; exit 1'\npass 5m",
   ])
-  func aServiceThatRunsInFullIsHealthyUnlessItWillFailAgain(script: String, isHealthy: Bool) throws {
+  func aServiceWithAProblemIsNotHealthyAlthoughItRunsInFull(script: String) throws {
     let explanation = try BrokenLab(script: script).explain("web")
     #expect(explanation.json["problems"] == 1)
-    #expect(explanation.json["healthy"].bool == isHealthy)
+    #expect(explanation.json["healthy"] == false)
   }
 }

@@ -89,9 +89,8 @@ package struct ExplainCommand: ClusterControlSubcommand {
 
   package func exitStatus(of reply: ControlReply) -> Int32 {
     guard check, case .explanation(let explanation) = reply else { return 0 }
-    // The server of a lab that an earlier release started knows only `healthy`.
-    return explanation["problems"].int.map { $0 > acceptedCount(in: explanation) } ?? (explanation["healthy"] == false)
-      ? 1 : 0
+    let problemCount = explanation["problems"].int ?? 0
+    return problemCount > acceptedCount(in: explanation) ? 1 : 0
   }
 
   /// Counts the accepted problems. One that has come to affect a service which the user has not named is not accepted.

@@ -37,7 +37,6 @@ extension Diagnosis {
         finding.cause.remedies += rollbacks(of: service)
       }
       if service.successfulCount >= service.desiredCount {
-        finding.isOfEarlierTasks = true
         finding.cause.evidence += " It runs just now; the last one ended \(ago(group.tasks[0].changedAt))."
       }
       finding.observationTime = max(

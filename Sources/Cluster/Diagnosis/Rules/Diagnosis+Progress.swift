@@ -167,7 +167,6 @@ extension Diagnosis {
       "The last update of \(service.name) was rolled back \(ago(end)), so it runs the version before. \(cause.cause.evidence)",
       quotes: cause.quotes, remedies: [.advice("Correct that in the new version, and deploy it again.")])
     finding.isOver = true
-    finding.isOfEarlierTasks = true
     add(finding)
   }
 
