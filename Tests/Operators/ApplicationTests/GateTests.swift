@@ -1,3 +1,4 @@
+import EngineTypes
 import SimBase
 import Testing
 
@@ -125,6 +126,7 @@ import Testing
     let edited = Self.shop.mapValues { edits.reduce($0) { $0.replacing($1.0, with: $1.1) } }
     var result = try compare(edited, with: Self.shop, Self.crashes)
     #expect(result.regressions.map(\.key) == ["refused:s_site", "refused:s_web", "data-lost:s_db"])
+    #expect(result.json["regressions"][0]["accept"] == "refused:s_site")
     result.accept(["refused:s_site"])
     #expect(result.regressions.map(\.key) == ["refused:s_web", "data-lost:s_db"])
     result.accept(["refused"])

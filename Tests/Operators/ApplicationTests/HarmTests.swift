@@ -176,7 +176,7 @@ import Testing
     let stack =
       "services: {web: {image: nginx, ports: ['80:80'], deploy: {replicas: 2, placement: {constraints: [node.role==worker]}}}}"
     let report = try TestExperiment(stack, ["--workers", "2"]).run(only: "reboot each node in turn")
-    #expect(report.kinds.contains("replicas-together"))
+    #expect(report.kinds.contains("not-rebalanced"))
   }
 
   @Test func aRecordThatIsSilentAboutStateDoesNotAllowASecondReplica() throws {

@@ -91,9 +91,10 @@ struct Gate {
 
   /// Writes the baseline if that is asked for, and gives the report its verdict.
   func judge(_ report: inout ExperimentReport, in host: any CLIHost, simulate: PlanSimulator) throws(ExperimentError) {
+    let baseline = self.baseline?.migrated(for: report)
     var result = GateResult()
     if let path = options.writeBaseline {
-      result.acceptedCount = try write(baselineOf: report, to: path, in: host).weaknessCount
+      result.acceptedCount = try write(baselineOf: report, replacing: baseline, to: path, in: host).weaknessCount
       result.isRecording = true
       return report.judge(by: result, keepsFindings: true)
     }
@@ -119,9 +120,9 @@ struct Gate {
     report.judge(by: result, keepsFindings: pair == nil && baseline == nil)
   }
 
-  private func write(baselineOf report: ExperimentReport, to path: String, in host: any CLIHost) throws(ExperimentError)
-    -> Baseline
-  {
+  private func write(
+    baselineOf report: ExperimentReport, replacing baseline: Baseline?, to path: String, in host: any CLIHost
+  ) throws(ExperimentError) -> Baseline {
     let recorded = try Baseline(of: report, replacing: baseline)
     let target = host.absolutePath(path)
     let mode = host.fileMode(target)

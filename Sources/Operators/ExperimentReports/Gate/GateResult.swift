@@ -23,9 +23,6 @@ package struct GateResult {
       let subject = object ?? service
       return kind.map { subject.isEmpty ? $0 : "\($0):\(subject)" }
     }
-
-    /// The key by which scripts recognize it in JSON. All refusals have the same one.
-    var sharedKey: String? { kind == GateResult.refusalKind ? kind : key }
   }
 
   /// Alone, it is a key that accepts every refusal.
@@ -125,10 +122,9 @@ package struct GateResult {
 
   var json: JSON {
     let worse = regressions.map { regression -> JSON in
-      [
-        "service": .string(regression.service), "text": .string(regression.text),
-        "accept": regression.sharedKey.map(JSON.string) ?? .null,
-        "acceptOnlyThis": regression.key.map(JSON.string) ?? .null,
+      let key: JSON = regression.key.map(JSON.string) ?? .null
+      return [
+        "service": .string(regression.service), "text": .string(regression.text), "accept": key, "acceptOnlyThis": key,
       ]
     }
     return [

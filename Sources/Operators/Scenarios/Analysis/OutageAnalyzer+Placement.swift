@@ -90,9 +90,8 @@ extension OutageAnalyzer {
     let hasRoom = share * eligibleNodes(of: service).count > loss.replicaCount
     if spec(of: service).update?.order == .startFirst, !hasRoom { share = 0 }
     let byHand = "`docker service update --force` after a node has returned"
-    // Programs and baselines know the finding of the standard reboot by its released kind.
     var found = makeFinding(
-      scenario.isRollingReboot ? .replicasTogether : .notRebalanced, for: service, evidence: evidence,
+      .notRebalanced, for: service, evidence: evidence,
       remedyWithSecondTask: share == 0
         ? "Run " + byHand : "Set `deploy.placement.max_replicas_per_node: \(share)`, or run " + byHand,
       change: share == 0 ? ServiceChange() : .maxReplicasPerNode(share))

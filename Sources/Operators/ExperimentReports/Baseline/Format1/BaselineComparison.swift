@@ -180,7 +180,8 @@ package struct BaselineComparison {
       let counts = [baseline, current].map { $0.services[name]?.settings["deploy.replicas"].map { Int($0) ?? .max } }
       let isScaledUp = counts[1] ?? 0 > counts[0] ?? .max
       let changed = changedSettings(of: name)
-      guard finding.kind == .replicasTogether else {
+      let hasGatheredInReboot = finding.kind == .notRebalanced && sighting.event == .reboot
+      guard finding.kind == .replicasTogether || hasGatheredInReboot else {
         return changed.contains { $0 != "deploy.replicas" || !isScaledUp || counts[0] == 1 }
       }
       // A partition takes several nodes at random, so only the number of replicas protects against it.
