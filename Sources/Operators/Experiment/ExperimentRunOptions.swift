@@ -76,12 +76,13 @@ package struct ExperimentRunOptions {
     openCommand: [String]?, simulate: PlanSimulator,
     run: ([ExperimentPlan], _ seeds: [UInt64]) throws -> [SeedResult]
   ) throws -> Int32 {
+    let stopwatch = Stopwatch()
     try reports.checkPaths(and: fix, in: host)
     try reports.checkPaths(and: gate.writeBaseline, in: host)
     var plans = try options.makePlans(reading: input, usesRealEngines: isReal && !describe, allowsRefusal: true)
     try checkOutputs(against: plans, reading: input)
     host.warnOfInputs(of: plans)
-    try reportAndThrowRefusal(of: plans, in: host)
+    try reportAndThrowRefusal(of: plans, elapsed: stopwatch.elapsed, in: host)
     if describe {
       host.write(
         Array(try plans[0].applicationDescriptionYAML(seed: UInt64(seed), simulate: simulate).utf8), to: .output)
@@ -97,7 +98,7 @@ package struct ExperimentRunOptions {
     }
     try judge?.judge(&report, in: host, simulate: simulate)
     if !options.pairs || fix != nil { report.testRemedies(with: simulate) }
-    try write(report, in: host)
+    try reports.write(report, elapsed: stopwatch.elapsed, in: host)
     if let fix {
       for (index, (stack, text)) in report.overrideFiles(checkedWith: simulate).enumerated() {
         let path = index == 0 || fix.hasPrefix("/dev/") ? fix : Self.pathBeside(fix, stack: stack, text: text, in: host)
@@ -133,10 +134,11 @@ package struct ExperimentRunOptions {
     with experiment: RealContainerExperiment, in host: any CLIHost, reading input: ExperimentInputReader,
     simulate: PlanSimulator
   ) throws -> Int32 {
+    let stopwatch = Stopwatch()
     try reports.checkPaths(and: nil, in: host)
     let plans = try options.makePlans(reading: input, usesRealContainers: true, allowsRefusal: true)
     host.warnOfInputs(of: plans)
-    try reportAndThrowRefusal(of: plans, in: host)
+    try reportAndThrowRefusal(of: plans, elapsed: stopwatch.elapsed, in: host)
     if plans.contains(where: { $0.spec.capturedFile != nil }) {
       throw ExperimentError.badInput(
         "a capture lacks the secrets and settings that real programs need: use -c stack.yml in place of --from.")
@@ -148,7 +150,7 @@ package struct ExperimentRunOptions {
     }
     let report = try experiment.run(
       plans, seeds: seedList(for: plans, defaultCount: 1), reading: input, simulate: simulate)
-    try write(report, in: host)
+    try reports.write(report, elapsed: stopwatch.elapsed, in: host)
     return report.verdict.exitCode
   }
 
@@ -171,7 +173,7 @@ package struct ExperimentRunOptions {
 
   /// Throws if docker refuses a service. The reports that were asked for are written first, with that reason, since a CI
   /// job reads them whatever the status.
-  private func reportAndThrowRefusal(of plans: [ExperimentPlan], in host: any CLIHost) throws {
+  private func reportAndThrowRefusal(of plans: [ExperimentPlan], elapsed: Duration, in host: any CLIHost) throws {
     guard let refusal = plans.compactMap(\.refusal).first else { return }
     if reports.isAnySet {
       let results = seedList(for: plans, defaultCount: 10).map { seed in
@@ -179,7 +181,7 @@ package struct ExperimentRunOptions {
         result.runs = plans.flatMap(\.scenarios).map { _ in ScenarioResult(seed: seed, undecided: refusal) }
         return result
       }
-      try write(ExperimentReport(plans: plans, results: results) { _, _ in "" }, in: host)
+      try reports.write(ExperimentReport(plans: plans, results: results) { _, _ in "" }, elapsed: elapsed, in: host)
     }
     throw ExperimentError.badInput(HiddenVariables(of: plans).masking(refusal))
   }
@@ -218,10 +220,6 @@ package struct ExperimentRunOptions {
 
   private func seedList(for plans: [ExperimentPlan], defaultCount: Int) -> [UInt64] {
     (0..<(seeds ?? plans[0].spec.seeds ?? defaultCount)).map { UInt64(seed) + UInt64($0) }
-  }
-
-  private func write(_ report: ExperimentReport, in host: any CLIHost) throws {
-    try reports.write(report, defaultFormat: host.isTerminal(.output) || options.pairs ? .summary : .table, in: host)
   }
 }
 

@@ -40,7 +40,7 @@ import Testing
       real=$(tasks '{{.Name}} {{.Node}} {{.Image}}')
       swarmlab capture swarm.json; swarmlab down
 
-      swarmlab experiment --from swarm.json -c shop.yml --fault 'drain worker1' --seeds 1 --rate 2 >report
+      swarmlab experiment --from swarm.json -c shop.yml --fault 'drain worker1' --seeds 1 --rate 2 --format table >report
       grep -o 'shop.yml updates the captured stack shop' report >&3
       swarmlab up --from swarm.json --seed 2 --speed 20 >notes; use lab; rm swarm.json
       grep -o '^Restored from the capture of manager1' notes >&3

@@ -217,7 +217,8 @@ import Testing
       ("      labels: ['a=${NO_SUCH_TAG:?}']\n", "", 64, "stack.yml:9: the required variable NO_SUCH_TAG"),
     ])
   func verdicts(lines: String, words: String, code: Int, reason: String) throws {
-    let result = try run(Self.sound.replacing("volumes:", with: lines + "volumes:"), "-c stack.yml --seeds 1 " + words)
+    let result = try run(
+      Self.sound.replacing("volumes:", with: lines + "volumes:"), "-c stack.yml --seeds 1 --format table " + words)
     #expect(result.code == code && result.text.contains(reason), "\(result.text)")
   }
 
@@ -244,7 +245,7 @@ import Testing
     ])
   func examples(name: String, first: String, second: String) throws {
     try command.script(
-      "swarmlab lab copy all . >/dev/null; swarmlab experiment \(name).experiment.yml --seeds 1 >out; cat out; grep -E '\(first)' out; grep -E '\(second)' out"
+      "swarmlab lab copy all . >/dev/null; swarmlab experiment \(name).experiment.yml --seeds 1 --format table >out; cat out; grep -E '\(first)' out; grep -E '\(second)' out"
     )
   }
 
@@ -260,6 +261,13 @@ import Testing
     #expect(try run(stack, "two.yml --fix stack.yml").code == 64)
   }
 
+  @Test("a pipe gets the summary, as a terminal does") func defaultFormat() throws {
+    let words = "-c stack.yml --seeds 1 --fault 'kill-task s_web.1'"
+    let text = try run(Self.sound, words).text
+    #expect(text.hasPrefix("No verdict: "))
+    #expect(try run(Self.sound, words + " --format summary").text == text)
+  }
+
   @Test("a scenario's name is escaped in CSV, JUnit and HTML") func formats() throws {
     try "stacks: stack.yml\nscenarios: [{name: '=1+<b>\"x\"', steps: [kill-task s_web.1]}]".write(
       toFile: command.home + "/e.yml", atomically: true, encoding: .utf8)
@@ -269,7 +277,7 @@ import Testing
       try String(contentsOfFile: command.home + "/" + name, encoding: .utf8)
     }
     #expect(try text("r.csv").contains(#""'=1+<b>""x""",1,port,"s_web:28417""#))
-    #expect(try text("r.xml").contains(#"name="=1+&lt;b&gt;&#34;x&#34;"><failure"#))
+    #expect(try text("r.xml").contains(/name="=1\+&lt;b&gt;&#34;x&#34;" time="[0-9.]+"><failure/))
     #expect(try !text("r.html").contains("<b>"))
   }
 

@@ -9,7 +9,7 @@ import Testing
       """
       echo 'services: {web: {image: nginx}}' >stack.yml
       printf '%s\\n' 'stacks: stack.yml' 'scenarios: [{name: s, storm: {faults: 8, over: 2s, kinds: [kill]}}]' >e.yml
-      swarmlab experiment e.yml --seeds 1 --managers 1 --workers 1
+      swarmlab experiment e.yml --seeds 1 --managers 1 --workers 1 --format table
       """)
     #expect(result.out.contains("s: skipped 7 of 8 faults, first in seed 1: `kill one(all)"), "\(result.out)")
   }

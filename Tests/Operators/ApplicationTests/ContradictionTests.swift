@@ -115,7 +115,8 @@ import Testing
     let report = try experiment([service], arguments).run()
     #expect(report.verdict == .failed)
     #expect(report.openingSentences[0].hasPrefix("s_web publishes 127.0.0.1:80:80 on every address"))
-    #expect(report.junit.includes("name=\"without any fault\"><failure") && report.text.includes("(stack.yml:2)"))
+    #expect(report.junit(elapsed: .zero).includes(#"name="without any fault" time="0.000"><failure"#))
+    #expect(report.text.includes("(stack.yml:2)"))
   }
 
   @Test("a Compose file gets all its obstacles in one list, each with its line")

@@ -95,7 +95,10 @@ import Testing
     let settings = report.dryRun?.objects.flatMap(\.settings).map(\.text)
     #expect(settings == ["deploy.replicas: 3 -> 2", "environment.PASSWORD: (hidden) -> (hidden)"])
     #expect(report.dryRun?.manualChanges.map(\.service) == ["s_queue"])
-    let formats = [report.summary(width: 80), report.json.text, report.markdown, report.html, report.junit, report.csv]
+    let formats = [
+      report.summary(width: 80), report.json.text, report.markdown, report.html, report.junit(elapsed: .zero),
+      report.csv,
+    ]
     #expect(!formats.contains { $0.contains("CANARY") || $0.contains("[hidden-") })
   }
 

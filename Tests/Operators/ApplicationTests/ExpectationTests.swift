@@ -38,7 +38,8 @@ import Testing
     let report = try run(["--fault", "power-cut leader"], expecting: claims)
     #expect(verdicts(in: report) == ["passed", "failed", "passed", "passed", "passed"])
     #expect(report.answers[0].values == [report.sections[0].leaderless.max])
-    #expect(report.verdict.exitCode == 1 && report.junit.includes(#"tests="6" failures="1" errors="0""#))
+    #expect(
+      report.verdict.exitCode == 1 && report.junit(elapsed: .zero).includes(#"tests="6" failures="1" errors="0""#))
     #expect(report.json["expectations"][1]["failedSeeds"] == [1])
   }
 
@@ -100,7 +101,7 @@ import Testing
     let flags = ["--fault", "power-cut manager2 --for 20s"]
     let balanced = try run(flags, expecting: ["requests succeed"])
     #expect(balanced.verdict == .passed && balanced.clientAssumptions.contains { $0.includes("load balancer") })
-    #expect(!balanced.stackAssumptions.contains { $0.includes("load balancer") })
+    #expect(balanced.json["assumed"].array?.first == balanced.json["assumedAboutClients"][0])
     let claims = ["requests to port 80 on manager2 succeed", "requests to port 80 on manager3 succeed"]
     let named = try run(flags + ["--entry-nodes", "manager2,manager3"], expecting: claims)
     #expect(verdicts(in: named) == ["failed", "passed"] && named.kinds == ["entry-node-lost"])

@@ -81,7 +81,7 @@ import Testing
     var report = ExperimentReport(plans: plans, results: TestExperiment.simulate(plans, seeds: [1])) { _, _ in "" }
     report.addRealPrograms([correction], descriptions: [""], sharedFolders: [])
     let texts = [report.text, report.summary(width: 200), report.csv, report.json.text]
-    let markups = [report.markdown, report.html, report.junit]
+    let markups = [report.markdown, report.html, report.junit(elapsed: .zero)]
     for text in texts + markups {
       #expect(text.includes("listens after 7.0 s, not 2.0 s") && !text.includes("stand-in"))
     }

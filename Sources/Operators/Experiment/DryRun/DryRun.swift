@@ -64,8 +64,9 @@ package struct DryRun {
   package mutating func runAndReport(formSwarm: (SeededPlan) throws -> any ExperimentBackend, simulate: PlanSimulator)
     throws -> Int32
   {
+    let stopwatch = Stopwatch()
     let report = try run(formSwarm: formSwarm, simulate: simulate)
-    try options.reports.write(report, defaultFormat: .summary, in: host)
+    try options.reports.write(report, elapsed: stopwatch.elapsed, in: host)
     return exitCode(of: report)
   }
 

@@ -27,7 +27,7 @@ extension ExperimentReport {
       "scenarios": .array(sections.map(\.json)), "findings": .array(weaknesses.map(\.json)),
       "observations": .array(causes.filter { !$0.finding.isWeakness }.map(\.json)),
       "summary": .stringArray(openingSentences), "notMeasured": .stringArray(unmeasured),
-      "assumed": .stringArray(stackAssumptions), "assumedAboutClients": .stringArray(clientAssumptions),
+      "assumed": .stringArray(assumptions), "assumedAboutClients": .stringArray(clientAssumptions),
       "images": .array(imageLines.isEmpty ? [] : images), "imageAdvice": .string(imageAdvice),
       "notCovered": .stringArray(gaps), "gaps": passGaps.json,
       "engineVersionWarnings": .stringArray(engineVersionWarnings), "realPrograms": realPrograms?.json ?? [],
@@ -63,36 +63,35 @@ extension ExperimentReport {
 
   /// The report as JUnit XML, with a test case for each scenario. A broken threshold is a failure, and an inconclusive
   /// scenario is an error. Each expectation of a scenario, and a failure without any fault, has a test case of its own.
-  package var junit: String {
-    var results = sections.map { (title: $0.title, breaches: $0.breaches, doubt: $0.inconclusiveReason) }
-    if !breachesWithoutFault.isEmpty { results.insert(("without any fault", breachesWithoutFault, nil), at: 0) }
+  ///
+  /// `elapsed` is the time that the whole command took. A scenario has the sum of its runs' times. The other test cases
+  /// run nothing of their own.
+  package func junit(elapsed: Duration) -> String {
+    var cases: [JUnitReport.TestCase] = []
+    func addCase(_ name: String, time: Duration = .zero, breaches: [String], doubt: String? = nil) {
+      let outcome: JUnitReport.Outcome =
+        if let first = breaches.first {
+          .failure(first, details: breaches.joined(separator: "\n"))
+        } else if let doubt {
+          .error(doubt)
+        } else {
+          .passed
+        }
+      cases.append(JUnitReport.TestCase(name: name, time: time, outcome: outcome))
+    }
+    if !breachesWithoutFault.isEmpty { addCase("without any fault", breaches: breachesWithoutFault) }
+    for section in sections {
+      addCase(section.title, time: section.runTime, breaches: section.breaches, doubt: section.inconclusiveReason)
+    }
     for answer in answers {
-      let detail = [answer.text] + answer.eventLines + (answer.command.isEmpty ? [] : [answer.command])
-      results.append(
-        (
-          "\(answer.scenario): \(answer.title)", answer.verdict == .failed ? detail : [],
-          answer.verdict == .cannotTell ? answer.text : nil
-        ))
+      let details = [answer.text] + answer.eventLines + (answer.command.isEmpty ? [] : [answer.command])
+      addCase(
+        "\(answer.scenario): \(answer.title)", breaches: answer.verdict == .failed ? details : [],
+        doubt: answer.verdict == .cannotTell ? answer.text : nil)
     }
-    let cases = results.map { title, breaches, doubt in
-      let failure = breaches.first.map {
-        "<failure message=\"\($0.markupEscaped)\">\(breaches.joined(separator: "\n").markupEscaped)</failure>"
-      }
-      let content = failure ?? doubt.map { "<error message=\"\($0.markupEscaped)\"/>" } ?? ""
-      return "    <testcase classname=\"swarmlab.experiment\" name=\"\(title.markupEscaped)\">\(content)</testcase>\n"
-    }
-    let failures = results.count { !$0.breaches.isEmpty }
-    let errors = results.count { $0.breaches.isEmpty && $0.doubt != nil }
-    let counts = "tests=\"\(results.count)\" failures=\"\(failures)\" errors=\"\(errors)\""
-    return """
-      <?xml version="1.0" encoding="UTF-8"?>
-      <testsuites \(counts)>
-        <testsuite name="\(headline.markupEscaped)" \(counts)>
-      \(cases.joined())    <system-out>\(text.markupEscaped)</system-out>
-        </testsuite>
-      </testsuites>
-
-      """
+    let suite = JUnitReport.Suite(
+      name: headline, className: "swarmlab.experiment", time: elapsed, cases: cases, output: text)
+    return JUnitReport(suites: [suite]).xml
   }
 }
 

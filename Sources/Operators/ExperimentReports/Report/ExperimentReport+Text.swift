@@ -65,10 +65,8 @@ extension ExperimentReport {
     }
     for list in extraLists() { parts += formatList(title: list.title, lines: list.lines) }
     parts +=
-      formatList(title: "Assumed", lines: stackAssumptions)
+      formatList(title: "Assumed", lines: assumptions)
       + formatList(title: "Images", lines: imageLines + [imageAdvice])
-      // Released lessons compare all that stands above the images.
-      + formatList(title: "Assumed about clients", lines: clientAssumptions)
       + formatList(title: "Not covered", lines: gaps)
       + formatList(
         title: "Other causes and observations",

@@ -47,6 +47,8 @@ package struct ExperimentReport {
     package let title: String
     /// The runs that gave a result.
     package let runs: [ScenarioResult]
+    /// The real time that all its runs took together, also those without a result.
+    let runTime: Duration
     package let ports: [MeasurementRow]
     package let services: [MeasurementRow]
     /// The reason why some or all of the scenario's runs were inconclusive; nil if every run gave a result.
@@ -259,9 +261,8 @@ package struct ExperimentReport {
 
   var engineVersionWarnings: [String] { mergeLinesAcrossVariants(\.engineVersionWarnings) }
 
-  var assumptions: [String] { clientAssumptions + stackAssumptions }
+  package var assumptions: [String] { clientAssumptions + stackAssumptions }
 
-  /// They are listed apart in the table and in JSON, where released lessons and scripts read the others.
   package var clientAssumptions: [String] {
     let balancer =
       "clients enter through a perfect load balancer, which avoids a failed node at once: see --entry-nodes"
@@ -270,7 +271,7 @@ package struct ExperimentReport {
     }
   }
 
-  package var stackAssumptions: [String] {
+  private var stackAssumptions: [String] {
     if dryRun?.isLab == true { return [] }
     return mergeLinesAcrossVariants {
       $0.assumptions.filter { realPrograms?.inapplicableAssumptions.contains($0) != true }
@@ -404,7 +405,8 @@ extension ExperimentReport.ScenarioSection {
       }
     }
     self.init(
-      plan: plan, scenario: scenario, title: plan.title(of: scenario), runs: runs, ports: ports, services: services,
+      plan: plan, scenario: scenario, title: plan.title(of: scenario), runs: runs,
+      runTime: all.reduce(Duration.zero) { $0 + $1.runTime }, ports: ports, services: services,
       missingResultReason: undecided, missingCoverageReason: missingCoverage, breachesBySeed: breaches)
   }
 

@@ -15,7 +15,7 @@ package struct ReportOptions: ParsableArguments {
   }
 
   @Option(
-    help: "The layout of the report. (default: summary, or table for an experiment without a terminal)")
+    help: "The layout of the report. (default: summary)")
   var format: Format?
   @Flag(help: "Print JSON.") var json: Bool = false
   @Option(
@@ -49,19 +49,19 @@ package struct ReportOptions: ParsableArguments {
     }
   }
 
-  /// Prints the report, and writes its files.
-  package func write(_ report: ExperimentReport, defaultFormat: Format, in host: any CLIHost) throws(ExperimentError) {
+  /// Prints the report, and writes its files. `elapsed` is the time that the command has taken.
+  package func write(_ report: ExperimentReport, elapsed: Duration, in host: any CLIHost) throws(ExperimentError) {
     let hidden = HiddenVariables(of: report.plans)
     func masked(_ text: String) -> String { hidden.masking(text, escapes: [\.markupEscaped, \.markdownEscaped]) }
     let text =
-      switch json ? .json : format ?? defaultFormat {
+      switch json ? .json : format ?? .summary {
       case .json: report.json.mapStrings { hidden.masking($0) }.text + "\n"
       case .summary: masked(report.summary(width: min(120, host.terminalSize?.columns ?? 120)))
       case .table: masked(report.text)
       case .markdown: masked(report.markdown)
       }
     host.write(Array(text.utf8), to: .output)
-    if let junit { try Self.write(masked(report.junit), to: junit, in: host) }
+    if let junit { try Self.write(masked(report.junit(elapsed: elapsed)), to: junit, in: host) }
     if let csv { try Self.write(masked(report.csv), to: csv, in: host) }
     if let html { try Self.write(masked(report.html), to: html, in: host) }
   }

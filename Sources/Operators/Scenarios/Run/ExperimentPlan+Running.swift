@@ -38,6 +38,16 @@ extension ExperimentPlan {
       skipped.likeScenario = other.scenarioName
       return skipped
     }
+    let stopwatch = Stopwatch()
+    var result = execute(scenario, from: steady, seed: seed, on: backend, showProgress: showProgress)
+    result.runTime = stopwatch.elapsed
+    return result
+  }
+
+  private func execute(
+    _ scenario: FaultScenario, from steady: SteadyState, seed: UInt64, on backend: any ExperimentBackend,
+    showProgress: ((String) -> Void)?
+  ) -> ScenarioResult {
     let workload: WriteWorkload?
     do { workload = try WriteWorkload(for: scenario, of: self, on: backend, showProgress: showProgress) } catch {
       return ScenarioResult(seed: seed, failingToStart: error.reason)

@@ -102,6 +102,8 @@ package struct ScenarioResult: Sendable, Archivable {
   /// The scenario that was run in place of this one, as both lose nodes that are alike.
   package var likeScenario: String?
   package var window: Duration = .zero
+  /// The real time that the run took. No seed repeats it, so it is archived only as part of a `SeedResult`.
+  package var runTime: Duration = .zero
   /// The periods in which no leader with a quorum could be reached.
   package var leaderless: [Outage] = []
   /// The periods in which no majority of the managers could talk to each other.
@@ -178,7 +180,10 @@ package struct SeedResult: Sendable, Archivable {
 
   package init() {}
 
-  package mutating func archive(_ a: inout Archive) { a.field(&runs) }
+  package mutating func archive(_ a: inout Archive) {
+    a.field(&runs)
+    for index in runs.indices { a.field(&runs[index].runTime) }
+  }
 }
 
 extension FaultScenario {
