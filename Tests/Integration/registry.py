@@ -123,10 +123,9 @@ def write_stack(image):
 def check_private_images(address):
     lock = ["images", "lock", "-c", "stack.yml"]
     write_stack(f"{address}/shop/api:1")
-    expect("certs.d", swarmlab(*lock, status=1))
-    Path(f"docker/certs.d/{address}").mkdir(parents=True)
-    shutil.copy("cert.pem", f"docker/certs.d/{address}/ca.crt")
+    # On loopback, any certificate is accepted.
     expect("docker login", swarmlab(*lock, status=1))
+    Path("docker").mkdir()
     Path("docker/config.json").write_text(json.dumps({"auths": {address: {"auth": LOGIN}}}))
     swarmlab(*lock)
     swarmlab(*lock, "--check")
@@ -223,12 +222,72 @@ def check_proxy_and_credential_helper(address):
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         variables = {
             "HTTPS_PROXY": f"http://127.0.0.1:{proxy.server_port}",
-            "SSL_CERT_FILE": "cert.pem",
             "PATH": f"{Path.cwd()}:{os.environ['PATH']}",
         }
-        swarmlab("images", "lock", "-o", "proxied.json", "registry.test/shop/api:2", variables=variables)
+        lock = ["images", "lock", "-o", "proxied.json", "registry.test/shop/api:2"]
+        expect("certs.d/registry.test", swarmlab(*lock, status=1, variables=variables))
+        swarmlab(*lock, "--insecure-registry", "registry.test", variables=variables)
+        swarmlab(*lock, variables={**variables, "SSL_CERT_FILE": "cert.pem"})
+        Path("docker/certs.d/registry.test").mkdir(parents=True)
+        shutil.copy("cert.pem", "docker/certs.d/registry.test/ca.crt")
+        swarmlab(*lock, variables=variables)
         proxy.shutdown()
     assert json.loads(Path("proxied.json").read_text())["images"][0]["volumes"] == ["/data"]
+
+
+class PlainProxy(http.server.BaseHTTPRequestHandler):
+    """Opens no tunnel. It plays a registry without TLS, its token server, and the store to which it redirects."""
+
+    asked = []
+
+    def do_CONNECT(self):
+        self.asked.append("CONNECT " + self.path)
+        self.send_error(502)
+
+    def do_GET(self):
+        host = self.headers["Host"]
+        self.asked.append(host)
+        if host == "auth.test":
+            self.reply(200, b'{"token": "t"}')
+        elif host == "store.test":
+            self.reply(404)
+        elif self.headers["Authorization"]:
+            self.reply(307, header=("Location", "http://store.test/manifest"))
+        else:
+            self.reply(401, header=("WWW-Authenticate", 'Bearer realm="http://auth.test/token"'))
+
+    def reply(self, status, body=b"", header=("Content-Type", "application/json")):
+        self.send_response(status)
+        self.send_header(*header)
+        self.end_headers()
+        self.wfile.write(body)
+
+    def log_message(self, *_):
+        pass
+
+
+def check_which_requests_use_the_proxy():
+    with http.server.ThreadingHTTPServer(("127.0.0.1", 0), PlainProxy) as proxy:
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        url = f"http://127.0.0.1:{proxy.server_port}"
+
+        def asked(**variables):
+            PlainProxy.asked.clear()
+            lock = ["images", "lock", "-o", "plain.json", "r.corp.test/app", "--insecure-registry", "r.corp.test"]
+            swarmlab(*lock, status=1, variables=variables)
+            return PlainProxy.asked
+
+        both = {"HTTP_PROXY": url, "HTTPS_PROXY": url}
+        everything = ["CONNECT r.corp.test:443", "r.corp.test", "auth.test", "r.corp.test", "store.test"]
+        assert asked(**both) == everything
+        assert asked(**both, NO_PROXY="*.corp.test") == []
+        assert asked(**both, NO_PROXY="r.corp.test:443") == everything[1:]
+        assert asked(**both, NO_PROXY="auth.test") == everything[:2]
+        assert asked(**both, NO_PROXY="store.test:80") == everything[:4]
+        # libcurl's own rules would bypass the proxy here.
+        assert asked(**both, NO_PROXY=".r.corp.test") == everything
+        assert asked(ALL_PROXY=url) == []
+        proxy.shutdown()
 
 
 class FaultyRegistry(http.server.BaseHTTPRequestHandler):
@@ -285,6 +344,7 @@ def main():
         finally:
             registry.kill()
             registry.wait()
+        check_which_requests_use_the_proxy()
         check_limits()
     print("registry: passed")
 

@@ -1,13 +1,16 @@
 import DockerCLI
 import EngineTypes
-import OSSupport
 import SimBase
 
 // Source: docker/cli `cli/command/cli.go`, `cli/command/cli_options.go`; docker/go-connections `sockets/sockets.go`.
 extension DockerClientSettings {
   /// Returns the route to the engine at a value of `DOCKER_HOST`.
   func route(toHost host: String, usesTLS: Bool) throws(EngineUnreachableError) -> EngineRoute {
-    EngineRoute(host: host, headers: try customHeaders(), proxy: proxy(for: try? EngineAddress(host), usesTLS: usesTLS))
+    let headers = try customHeaders()
+    guard case .tcp(let name, let port)? = try? EngineAddress(host) else {
+      return EngineRoute(host: host, headers: headers)
+    }
+    return EngineRoute(host: host, headers: headers, proxy: proxy(forHost: name, port: port, usesTLS: usesTLS))
   }
 
   /// Returns the headers of `DOCKER_CUSTOM_HEADERS`, or else those of `config.json`. Docker does not merge them.
@@ -26,16 +29,5 @@ extension DockerClientSettings {
       headers.append(HTTPHeader(name.trimmed(), value))
     }
     return headers
-  }
-
-  private func proxy(for address: EngineAddress?, usesTLS: Bool) -> HTTPProxy? {
-    let name = usesTLS ? "HTTPS_PROXY" : "HTTP_PROXY"
-    let exceptions = variable("NO_PROXY") ?? variable("no_proxy") ?? ""
-    guard case .tcp(let host, let port) = address, let url = variable(name) ?? variable(name.lowercased()),
-      !HTTPProxy.isBypassed(forHost: host, port: port, exceptions: exceptions)
-    else { return nil }
-    if let proxy = HTTPProxy(url: url) { return proxy }
-    CurrentProcess.log("connecting directly to \(host.printable): \(name) is no http://, https:// or socks5:// URL.")
-    return nil
   }
 }

@@ -36,7 +36,7 @@ package enum EngineAddress: Sendable, Equatable {
   }
 
   /// Splits `HOST`, `HOST:PORT` or `[IPV6]:PORT`; nil if the host is empty or the port is invalid.
-  static func hostAndPort(in authority: Substring) -> (host: String, port: UInt16?)? {
+  package static func hostAndPort(in authority: Substring) -> (host: String, port: UInt16?)? {
     let colon = authority.hasSuffix("]") ? nil : authority.lastIndex(of: ":")
     let name = String(authority[..<(colon ?? authority.endIndex)].filter { $0 != "[" && $0 != "]" })
     let port = colon.flatMap { UInt16(authority[$0...].dropFirst()) }

@@ -2,16 +2,10 @@ import DockerCLI
 import EngineTypes
 import SimBase
 
-#if canImport(Darwin)
-  import Darwin
-#else
-  import Glibc
-#endif
-
 /// A proxy, as `HTTP_PROXY` or `HTTPS_PROXY` names it.
 ///
 /// Source: Go `golang.org/x/net/http/httpproxy`, `net/http/transport.go` (`dialConn`).
-struct HTTPProxy: Sendable {
+package struct HTTPProxy: Sendable {
   enum Kind: Sendable {
     case http, https, socks
   }
@@ -49,6 +43,18 @@ struct HTTPProxy: Sendable {
     }
   }
 
+  /// The URL with its defaults and its login. As in Go, a SOCKS proxy resolves the names, which curl calls `socks5h`.
+  package var url: String {
+    let scheme: String =
+      switch kind {
+      case .http: "http"
+      case .https: "https"
+      case .socks: "socks5h"
+      }
+    let user: String = login.map { "\(PercentEncoding.encode($0.user)):\(PercentEncoding.encode($0.password))@" } ?? ""
+    return "\(scheme)://\(user)\(EngineAddress.tcp(host: host, port: port).hostHeader)"
+  }
+
   /// The `Proxy-Authorization` header, if the proxy's URL has a login.
   var loginHeaders: [HTTPHeader] {
     guard let login else { return [] }
@@ -68,34 +74,20 @@ struct HTTPProxy: Sendable {
   /// Returns whether a host is reached directly, because it is this machine or `NO_PROXY` lists it.
   static func isBypassed(forHost host: String, port: UInt16, exceptions: String) -> Bool {
     let name = host.lowercased()
-    let entries = ["127.0.0.0/8", "::1"] + exceptions.lowercased().split(separator: ",").map { String($0).trimmed() }
-    return name == "localhost" || entries.contains { matches($0, host: name, port: port) }
+    if name == "localhost" || IPNetwork.loopback.contains(where: { $0.contains(address: name) }) { return true }
+    return exceptions.lowercased().split(separator: ",").contains {
+      matches(String($0).trimmed(), host: name, port: port)
+    }
   }
 
   private static func matches(_ entry: String, host: String, port: UInt16) -> Bool {
     if entry == "*" { return true }
-    let address = bits(ofAddress: host)
-    if let (start, length) = entry.splitOnce("/") {
-      guard let address, let network = bits(ofAddress: start), let count = Int(length),
-        network.count == address.count, (0...address.count).contains(count)
-      else { return false }
-      return network.prefix(count) == address.prefix(count)
-    }
-    if let listed = bits(ofAddress: entry) { return listed == address }
+    if let network = IPNetwork(cidr: entry) { return network.contains(address: host) }
+    let address = IPNetwork.bytes(ofAddress: host)
+    if let listed = IPNetwork.bytes(ofAddress: entry) { return listed == address }
     guard let place = EngineAddress.hostAndPort(in: entry[...]), place.port ?? port == port else { return false }
-    if let listed = bits(ofAddress: place.host) { return listed == address }
-    let domain = String(place.host.trimmingPrefix("*"))
+    if let address { return IPNetwork.bytes(ofAddress: place.host) == address }
+    let domain: String = place.host.hasPrefix("*.") ? String(place.host.dropFirst()) : place.host
     return domain.hasPrefix(".") ? host.hasSuffix(domain) : host == domain || host.hasSuffix("." + domain)
-  }
-
-  /// Returns the bytes of an IP address; nil for any other text.
-  static func bytes(ofAddress text: String) -> [UInt8]? {
-    let isVersion6 = text.contains(":")
-    var bytes = [UInt8](repeating: 0, count: isVersion6 ? 16 : 4)
-    return inet_pton(isVersion6 ? AF_INET6 : AF_INET, text, &bytes) == 1 ? bytes : nil
-  }
-
-  private static func bits(ofAddress text: String) -> [Bool]? {
-    bytes(ofAddress: text)?.flatMap { (byte: UInt8) in (0..<8).map { (index: UInt8) in byte & (0x80 >> index) != 0 } }
   }
 }

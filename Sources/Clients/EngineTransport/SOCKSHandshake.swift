@@ -53,7 +53,7 @@ struct SOCKSHandshake: ProxyHandshake {
   private mutating func connect() -> ProxyHandshakeStep {
     stage = .connecting
     var message: [UInt8] = [Self.version, Self.connectCommand, 0]
-    if let address = HTTPProxy.bytes(ofAddress: host) {
+    if let address = IPNetwork.bytes(ofAddress: host) {
       message += [address.count == 4 ? Self.ipv4AddressType : Self.ipv6AddressType] + address
     } else {
       message += [Self.nameAddressType] + Self.withLength(host.utf8)

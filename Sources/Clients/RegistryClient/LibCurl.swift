@@ -30,10 +30,12 @@ package final class LibCurl {
     static let CURLOPT_SSLKEY: Int32 = 10087
     static let CURLOPT_CAPATH: Int32 = 10097
     static let CURLOPT_COPYPOSTFIELDS: Int32 = 10165
+    static let CURLOPT_NOPROXY: Int32 = 10177
     static let CURLOPT_WRITEFUNCTION: Int32 = 20011
     static let CURLOPT_HEADERFUNCTION: Int32 = 20079
     static let CURLINFO_REDIRECT_URL: Int32 = 1_048_607
     static let CURLINFO_RESPONSE_CODE: Int32 = 2_097_154
+    static let CURLE_COULDNT_CONNECT: Int32 = 7
     static let CURLE_SSL_CONNECT_ERROR: Int32 = 35
     static let CURLE_PEER_FAILED_VERIFICATION: Int32 = 60
     static let CURL_ERROR_SIZE: Int32 = 256
@@ -77,7 +79,9 @@ package final class LibCurl {
   deinit { cleanUp(handle) }
 
   /// Sends a request and waits for all of the answer. It follows no redirect, but makes its `Location` absolute.
-  package func send(_ request: RegistryHTTPRequest) throws(RegistryError) -> EngineResponse {
+  ///
+  /// `proxy` is a URL, or nil for a direct connection. The environment's proxies play no part.
+  package func send(_ request: RegistryHTTPRequest, through proxy: String?) throws(RegistryError) -> EngineResponse {
     let head = BoundedBuffer(limit: Self.headerByteLimit)
     let body = BoundedBuffer(limit: request.byteLimit)
     let message = UnsafeMutablePointer<CChar>.allocate(capacity: Int(Constant.CURL_ERROR_SIZE))
@@ -94,17 +98,28 @@ package final class LibCurl {
     collect(into: head, function: Constant.CURLOPT_HEADERFUNCTION, data: Constant.CURLOPT_HEADERDATA)
     collect(into: body, function: Constant.CURLOPT_WRITEFUNCTION, data: Constant.CURLOPT_WRITEDATA)
     configure(for: request)
+    // Without a value for each of these, libcurl would read the environment by its own rules.
+    set(Constant.CURLOPT_PROXY, text: proxy ?? "")
+    set(Constant.CURLOPT_NOPROXY, text: "")
     let code = perform(handle)
     if code == 0 { return makeResponse(head: head.bytes, body: body.bytes) }
     if let full = [head, body].first(where: \.isFull) {
       throw .invalid("the answer of \(request.url.host) is larger than the limit of \(full.limit >> 10) KiB")
     }
-    let reason = "\(request.url.host): \(String(cString: message))"
+    let remedy = Self.remedy(forCode: code, of: request, usesProxy: proxy != nil)
+    throw .unreachable("\(request.url.host): \(String(cString: message)). \(remedy)")
+  }
+
+  private static func remedy(forCode code: Int32, of request: RegistryHTTPRequest, usesProxy: Bool) -> String {
+    let mayLackTLS = request.url.isSecure && request.tls.verifiesServer
+    let withoutTLS = "If the registry has no TLS, name it with --insecure-registry"
     switch code {
-    case Constant.CURLE_SSL_CONNECT_ERROR: throw .noTLS(reason)
-    case Constant.CURLE_PEER_FAILED_VERIFICATION:
-      throw .unreachable("\(reason). Put its CA in ~/.docker/certs.d/\(request.url.host)/ca.crt")
-    default: throw .unreachable("\(reason). Check the address, the network and HTTPS_PROXY")
+    case Constant.CURLE_PEER_FAILED_VERIFICATION: return "Put its CA in ~/.docker/certs.d/\(request.url.host)/ca.crt"
+    case Constant.CURLE_SSL_CONNECT_ERROR where mayLackTLS: return withoutTLS
+    case _ where usesProxy: return "Check the address and the proxy. NO_PROXY lists the hosts that need none"
+    case Constant.CURLE_COULDNT_CONNECT where mayLackTLS:
+      return "Check the address, the network and HTTPS_PROXY. " + withoutTLS
+    default: return "Check the address, the network and \(request.url.isSecure ? "HTTPS_PROXY" : "HTTP_PROXY")"
     }
   }
 
@@ -115,8 +130,6 @@ package final class LibCurl {
     set(Constant.CURLOPT_CONNECTTIMEOUT, number: 15)
     set(Constant.CURLOPT_TIMEOUT_MS, number: max(1, Int(request.timeout.milliseconds)))
     set(Constant.CURLOPT_COPYPOSTFIELDS, text: request.form)
-    // As in docker, no proxy is used for this machine.
-    if request.url.isLoopback { set(Constant.CURLOPT_PROXY, text: "") }
     set(Constant.CURLOPT_CAINFO, text: request.tls.authorityFile)
     set(Constant.CURLOPT_CAPATH, text: request.tls.authorityFolder)
     set(Constant.CURLOPT_SSLCERT, text: request.tls.certificateFile)

@@ -16,9 +16,9 @@ package struct RegistryHTTPRequest {
 /// An HTTP or HTTPS URL without a login. Its query may be a credential, so messages name only the host.
 package struct RegistryURL {
   package let text: String
-  let isSecure: Bool
+  package let isSecure: Bool
   /// The host, with its port unless that is the scheme's default.
-  let host: String
+  package let host: String
 
   init?(_ text: String) {
     guard let match = text.wholeMatch(of: /(?i)(https?):\/\/([\w.:\[\]-]+)(?:[\/?][!-~]*)?/) else { return nil }
@@ -27,8 +27,6 @@ package struct RegistryURL {
     host = match.2.lowercased().replacing(isSecure ? /:443$/ : /:80$/, with: "")
   }
 
-  var isLoopback: Bool { host.wholeMatch(of: /(?:localhost|127(?:\.\d{1,3}){3}|\[::1\])(?::\d+)?/) != nil }
-
   func hasSameOrigin(as other: RegistryURL) -> Bool { isSecure == other.isSecure && host == other.host }
 }
 
@@ -36,8 +34,6 @@ package struct RegistryURL {
 package enum RegistryError: Error, Equatable {
   /// The registry cannot be used now, whatever the image.
   case unreachable(String)
-  /// The TLS handshake failed, as it does with a server of plain HTTP.
-  case noTLS(String)
   /// The registry lacks the image, or does not give it to this user.
   case refused(String)
   case invalid(String)
@@ -45,7 +41,6 @@ package enum RegistryError: Error, Equatable {
   package var reason: String {
     switch self {
     case .unreachable(let reason), .refused(let reason), .invalid(let reason): reason
-    case .noTLS(let reason): "\(reason). If the registry has no TLS, name it with --insecure-registry"
     }
   }
 }

@@ -30,6 +30,8 @@ package final class RegistrySession {
   private let timeout: Duration
   private let host: Host
   private var scheme: String = "https"
+  /// Whether the registry has answered with `scheme`, which then stays.
+  private var hasAnswered: Bool = false
   private var authorization: String?
   private var deadline: Duration = .zero
   /// A credential helper may prompt the user, so it is asked once, and only when the registry wants a login.
@@ -38,7 +40,8 @@ package final class RegistrySession {
   private static let redirectLimit: Int = 10
   private static let retryLimit: Int = 3
 
-  /// `timeout` bounds all the requests for one image. A registry whose certificate is not verified may lack TLS.
+  /// `timeout` bounds all the requests for one image. A registry whose certificate is not verified is asked with
+  /// plain HTTP if HTTPS gets no answer. Source: moby/moby `daemon/pkg/registry/service_v2.go`.
   package init(domain: String, tls: RegistryTLSSettings, timeout: Duration, host: Host) {
     self.domain = domain
     self.tls = tls
@@ -71,20 +74,19 @@ package final class RegistrySession {
     }
     var answer: (response: EngineResponse, url: RegistryURL)
     do { answer = try attempt(at: url, with: authorization) } catch {
-      guard case .noTLS = error, url.isSecure, url.isLoopback || !tls.verifiesServer else { throw error }
+      guard case .unreachable = error, url.isSecure, !tls.verifiesServer, !hasAnswered else { throw error }
       scheme = "http"
       return try get(path, of: repository, accepting: types, byteLimit: byteLimit, isHead: isHead)
     }
     if answer.response.status == 401, answer.url.hasSameOrigin(as: url) {
       let scope = "repository:\(repository):pull"
-      authorization = try authorize(after: answer.response, at: url, scope: scope, login: login())
+      authorization = try authorize(after: answer.response, scope: scope, login: login())
       if authorization != nil { answer = try attempt(at: url, with: authorization) }
     }
     // Only the registry itself gets the login. A server to which it redirects may give out a token without one.
     if answer.response.status == 401, !answer.url.hasSameOrigin(as: url) {
       let path = answer.url.text.firstMatch(of: /\/v2\/(.+)\/(?:manifests|blobs)\//)?.1 ?? repository[...]
-      let anonymous = try authorize(
-        after: answer.response, at: answer.url, scope: "repository:\(path):pull", login: .null)
+      let anonymous = try authorize(after: answer.response, scope: "repository:\(path):pull", login: .null)
       if anonymous != nil { answer = try attempt(at: answer.url, with: anonymous) }
     }
     if answer.response.status != 200 { throw refusal(answer.response, from: answer.url) }
@@ -109,7 +111,7 @@ package final class RegistrySession {
     return "Basic " + Base64.encode(Array("\(user):\(password)".utf8))
   }
 
-  private func authorize(after response: EngineResponse, at registry: RegistryURL, scope: String, login: JSON)
+  private func authorize(after response: EngineResponse, scope: String, login: JSON)
     throws(RegistryError) -> String?
   {
     let challenges = response.headers.filter { $0.name.lowercased() == "www-authenticate" }.map(\.value)
@@ -122,7 +124,7 @@ package final class RegistrySession {
     }
     let token: String =
       if let given = login["registrytoken"].string, !given.isEmpty { given } else {
-        try fetchToken(parameters, for: registry, scope: scope, login: login)
+        try fetchToken(parameters, scope: scope, login: login)
       }
     guard !token.isEmpty, token.utf8.allSatisfy({ (0x20...0x7E).contains($0) }) else {
       throw .invalid("the token server of \(domain) sent no usable token")
@@ -130,13 +132,13 @@ package final class RegistrySession {
     return "Bearer " + token
   }
 
-  private func fetchToken(_ challenge: [String: String], for registry: RegistryURL, scope: String, login: JSON)
+  private func fetchToken(_ challenge: [String: String], scope: String, login: JSON)
     throws(RegistryError) -> String
   {
     guard let realm = RegistryURL(challenge["realm"] ?? "") else {
       throw .invalid("\(domain) asks for a token, but names no valid token server")
     }
-    guard realm.isSecure || !tls.verifiesServer || realm.isLoopback && registry.isLoopback else {
+    guard realm.isSecure || !tls.verifiesServer else {
       throw .refused("its token server \(realm.host) has no TLS. To use it all the same, add --insecure-registry")
     }
     var fields = [("service", challenge["service"] ?? ""), ("scope", scope)]
@@ -193,6 +195,7 @@ package final class RegistrySession {
       request.timeout = deadline - host.now()
       if request.timeout <= .zero { throw .unreachable("\(domain) did not answer in \(timeout). Raise --timeout") }
       let response = try host.send(request)
+      hasAnswered = true
       guard [429, 502, 503, 504].contains(response.status), retries < Self.retryLimit else { return response }
       let delay = Self.retryDelay(of: response) ?? .seconds(1 << retries)
       if host.now() + delay >= deadline { return response }

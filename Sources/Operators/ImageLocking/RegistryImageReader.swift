@@ -11,9 +11,9 @@ import Workloads
   import Glibc
 #endif
 
-/// Reads images from their registries, with the user's logins and certificates.
+/// Reads images from their registries, with the user's logins, certificates and proxies.
 package final class RegistryImageReader {
-  private let insecureRegistries: [String]
+  private let insecureRegistries: InsecureRegistries
   private let timeout: Duration
   private let showProgress: (String) -> Void
   private var curl: LibCurl?
@@ -26,7 +26,7 @@ package final class RegistryImageReader {
   package init(insecureRegistries: [String], timeout: Duration, showProgress: @escaping (String) -> Void)
     throws(LabError)
   {
-    self.insecureRegistries = insecureRegistries
+    self.insecureRegistries = try InsecureRegistries(insecureRegistries)
     self.timeout = timeout
     self.showProgress = showProgress
     folder = "\(Self.variable("TMPDIR") ?? "/tmp")/swarmlab-\(UInt64.random(in: 0...UInt64.max))"
@@ -66,7 +66,8 @@ package final class RegistryImageReader {
     var tls = try RegistryTLSSettings(host: domain, bundlePath: "\(folder)/\(domain).pem", environment: Self.variable)
     tls.verifiesServer = !insecureRegistries.contains(domain)
     let host = RegistrySession.Host(
-      send: curl.send, login: { DockerClientSettings().login(forImage: reference.familiar) ?? .null },
+      send: { request throws(RegistryError) in try curl.send(request, through: Self.proxy(for: request.url)) },
+      login: { DockerClientSettings().login(forImage: reference.familiar) ?? .null },
       wait: { [showProgress] delay in
         showProgress("\(domain) is busy; waiting \(delay)")
         sleep(UInt32(clamping: delay.seconds))
@@ -74,6 +75,13 @@ package final class RegistryImageReader {
     let session = RegistrySession(domain: domain, tls: tls, timeout: timeout, host: host)
     sessions[domain] = session
     return session
+  }
+
+  /// A token server and the target of a redirect are judged by their own address, and not by the registry's.
+  private static func proxy(for url: RegistryURL) -> String? {
+    guard let (host, port) = EngineAddress.hostAndPort(in: url.host[...]) else { return nil }
+    let defaultPort: UInt16 = url.isSecure ? 443 : 80
+    return DockerClientSettings().proxy(forHost: host, port: port ?? defaultPort, usesTLS: url.isSecure)?.url
   }
 
   private static func variable(_ name: String) -> String? {

@@ -108,9 +108,36 @@ import Testing
       ("b.a.test", "*.a.test", true), ("a.test", "a.test:2375", true), ("a.test", "a.test:80", false),
       ("10.1.2.3", "10.0.0.0/8", true), ("11.1.2.3", "10.0.0.0/8", false), ("fd00::1", "fd00::/8", true),
       ("fd00::1", "[fd00:0::1]:2375", true), ("10.1.2.3", "10.0.0.0/99", false),
+      ("a.test", "*.a.test", false), ("b.a.test", "*a.test", false), ("10.1.2.3", ".2.3", false),
     ])
   func bypassesProxy(host: String, exceptions: String, isBypassed: Bool) {
     #expect(HTTPProxy.isBypassed(forHost: host, port: 2_375, exceptions: exceptions) == isBypassed)
+  }
+
+  @Test(
+    "the scheme's variable names the proxy, upper case first, and ALL_PROXY has no effect",
+    arguments: [
+      (["HTTPS_PROXY": "a.test:1", "https_proxy": "b.test"], "http://a.test:1"),
+      (["https_proxy": "socks5://me:p@w@[fd00::1]"], "socks5h://me:p%40w@[fd00::1]:1080"),
+      (["HTTP_PROXY": "a.test", "ALL_PROXY": "a.test"], "direct"),
+      (["HTTPS_PROXY": "a.test", "no_proxy": "*.corp.test:443"], "direct"),
+      (["HTTPS_PROXY": "a.test", "NO_PROXY": "r.corp.test:80", "no_proxy": "*"], "http://a.test:80"),
+    ] as [([String: String], String)])
+  func choosesProxy(variables: [String: String], url: String) {
+    let chosen: String = settings(variables).proxy(forHost: "r.corp.test", port: 443, usesTLS: true)?.url ?? "direct"
+    #expect(chosen == url)
+  }
+
+  @Test("a build gets the proxies that config.json has for its engine, or else the default ones")
+  func findsProxiesOfBuilds() throws {
+    func arguments(_ host: String) -> String { settings([:]).proxyBuildArguments(forEngine: host).text }
+    #expect(arguments("tcp://a.test:2375") == "{}")
+    let config = """
+      {"proxies": {"default": {"noProxy": "n", "ftpProxy": ""}, "tcp://a.test:2375": {"HttpsProxy": "s"}}}
+      """
+    try Files.write(Array(config.utf8), to: folder + "/config.json", flushesToDisk: false)
+    #expect(arguments("tcp://a.test:2375") == #"{"HTTPS_PROXY":"s","https_proxy":"s"}"#)
+    #expect(arguments("tcp://b.test:2375") == #"{"NO_PROXY":"n","no_proxy":"n"}"#)
   }
 
   @Test("an ssh address is percent-decoded, and its path is quoted for the remote shell")

@@ -8,6 +8,9 @@ import Testing
 private final class MockRegistry {
   var login: JSON = ["username": "ann", "password": "secret"]
   var realm: String = "https://auth.test/token"
+  var isInsecure: Bool = false
+  /// The start of the URLs to which no connection can be made.
+  var unreachable: String?
   /// Answers a request in place of the registry, unless it returns nil.
   var intercept: (RegistryHTTPRequest) -> EngineResponse? = { _ in nil }
   private(set) var requests: [RegistryHTTPRequest] = []
@@ -29,8 +32,9 @@ private final class MockRegistry {
     documents["1"] = Array(index.text.utf8)
   }
 
-  private func answer(_ request: RegistryHTTPRequest) -> EngineResponse {
+  private func answer(_ request: RegistryHTTPRequest) throws(RegistryError) -> EngineResponse {
     requests.append(request)
+    if let unreachable, request.url.text.hasPrefix(unreachable) { throw .unreachable("no connection") }
     if let response = intercept(request) { return response }
     let url = request.url.text
     if url.hasPrefix(realm) { return EngineResponse(status: 200, body: Array(#"{"access_token":"t"}"#.utf8)) }
@@ -44,8 +48,10 @@ private final class MockRegistry {
 
   func makeSession() -> RegistrySession {
     let host = RegistrySession.Host(
-      send: { self.answer($0) }, login: { self.login }, wait: { self.waited += $0 }, now: { self.waited })
-    return RegistrySession(domain: "registry.test", tls: RegistryTLSSettings(), timeout: .seconds(60), host: host)
+      send: answer, login: { self.login }, wait: { self.waited += $0 }, now: { self.waited })
+    var tls = RegistryTLSSettings()
+    tls.verifiesServer = !isInsecure
+    return RegistrySession(domain: "registry.test", tls: tls, timeout: .seconds(60), host: host)
   }
 
   func read(tag: String = "1") throws -> RegistryImage {
@@ -79,6 +85,23 @@ private final class MockRegistry {
     mock.realm = "http://auth.test/token"
     #expect(mock.failure().includes("has no TLS"))
     #expect(mock.requests.count == 1)
+  }
+
+  @Test("only an insecure registry is asked with HTTP when HTTPS cannot connect") func fallsBackToHTTP() throws {
+    mock.unreachable = "https://registry.test"
+    #expect(mock.failure() == "no connection")
+    #expect(mock.requests.count == 1)
+    mock.isInsecure = true
+    _ = try mock.read()
+    #expect(mock.requests.last?.url.text.hasPrefix("http://registry.test/v2/app/blobs/") == true)
+  }
+
+  @Test("a registry that has answered with HTTPS is never asked with HTTP") func keepsHTTPS() {
+    mock.isInsecure = true
+    mock.unreachable = "https://store.test"
+    mock.intercept = { _ in EngineResponse(status: 307, headers: [HTTPHeader("Location", "https://store.test/")]) }
+    #expect(mock.failure() == "no connection")
+    #expect(mock.requests.map(\.url.host) == ["registry.test", "store.test"])
   }
 
   @Test("a redirect to another host drops the token") func dropsTokenOnRedirect() throws {
