@@ -11,6 +11,7 @@ import re
 import socketserver
 import sys
 from http.server import BaseHTTPRequestHandler
+from urllib.parse import parse_qs
 
 IMAGE = {"Id": "sha256:" + "a" * 64, "RepoTags": ["app:latest"], "Config": {"Cmd": ["app"]}}
 ARCHITECTURE = "amd64" if platform.machine() == "x86_64" else "arm64"
@@ -23,6 +24,8 @@ def response(path, query, body):
         if json.loads(body)["password"] == "right":
             return 200, {"Status": "Login Succeeded"}
         return 401, {"message": "unauthorized: incorrect username or password"}
+    if path == "/build":
+        return 200, {"errorDetail": {"message": "toomanyrequests: no pulls are left"}}
     if path == "/images/json":
         return 200, [] if "filters" in query else [IMAGE]
     if path == "/volumes" and "name" in query:
@@ -45,11 +48,14 @@ class Handler(BaseHTTPRequestHandler):
     def answer(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         path, _, query = re.sub(r"^/v1\.\d+", "", self.path).partition("?")
-        login = base64.urlsafe_b64decode(self.headers.get("X-Registry-Auth", "")).decode()
+        header = "X-Registry-Config" if path == "/build" else "X-Registry-Auth"
+        login = base64.urlsafe_b64decode(self.headers.get(header, "")).decode()
         with open(sys.argv[2], "a") as log:
             print(self.command, path, body.decode() if body.startswith(b"{") else login, file=log)
+            if path == "/build":
+                print("buildargs", *parse_qs(query).get("buildargs", []), file=log)
         status, document = response(path, query, body)
-        text = json.dumps(document).encode()
+        text = json.dumps(document).encode() + b"\n"
         self.send_response(status)
         self.send_header("Content-Type", "application/json")
         self.send_header("Content-Length", len(text))

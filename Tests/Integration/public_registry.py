@@ -24,6 +24,8 @@ class Handler(outside.Registry):
         self.server.questions.append(self.path)
         if self.server.denies:
             return self.send_error(403)
+        if self.server.is_limited and "/manifests/" in self.path:
+            return self.send_error(429)
         if self.server.login and self.headers["Authorization"] != "Basic " + self.server.login:
             self.send_response(401)
             self.send_header("WWW-Authenticate", 'Basic realm="test"')
@@ -50,6 +52,7 @@ class PublicRegistry(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", 0), Handler)
         self.documents, self.tags, self.questions, self.writes = {}, {}, [], []
         self.denies = False
+        self.is_limited = False
         # `USER:PASSWORD` in Base64, if the registry is private.
         self.login = None
         self.address = f"{HOST}:{self.server_port}"

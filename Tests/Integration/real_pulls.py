@@ -103,6 +103,15 @@ def a_build_in_a_shell_has_the_users_login(lab, engine, registry):
     registry.login = None
 
 
+def a_rate_limit_names_docker_login(lab, engine, registry):
+    image = registry.publish("limited", **{NATIVE: "never"})
+    registry.is_limited = True
+    expect_within(lab.shell(f"docker pull {image}"), "run `docker login`")
+    for step in ["RUN true", "RUN --mount=type=tmpfs,target=/t true"]:
+        expect_within(lab.shell("docker build -", text=f"FROM {image}\n{step}\n"), "run `docker login`")
+    registry.is_limited = False
+
+
 def a_lab_with_private_names_moves_no_tag_of_the_user(engine, registry):
     options = ["--containers", "real", "--images", "per-node", "--context", engine.host]
     with LabCommands(sys.argv[1], "--workers", "0", *options) as lab:
@@ -118,7 +127,7 @@ def main():
     checks = [
         a_node_and_the_engine_agree, a_service_gets_the_new_image_of_a_tag_that_the_user_has_pulled,
         a_build_on_the_engine_keeps_its_name, the_copy_serves_if_the_registry_denies, a_pruned_image_is_pulled_again,
-        a_chosen_variant_survives_a_kill, a_build_in_a_shell_has_the_users_login,
+        a_chosen_variant_survives_a_kill, a_build_in_a_shell_has_the_users_login, a_rate_limit_names_docker_login,
     ]
     # The BuildKit of Docker 20.10 speaks plain HTTP only to a registry that is listed with its scheme.
     with PublicRegistry() as registry, Dockerd(flags=["--insecure-registry", "http://" + registry.address]) as engine:

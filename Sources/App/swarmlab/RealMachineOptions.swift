@@ -57,7 +57,8 @@ extension LabConfiguration {
     } catch {
       throw .refused(
         "the nodes' image cannot be made, so nothing was changed: \(error)\n"
-          + "Name an image of your own with --node-image, or use --containers real, which needs none.")
+          + "Behind a proxy, see that the engine has it, and `proxies` in docker's config.json. Or name an image of your "
+          + "own with --node-image, or use --containers real, which needs none.")
     }
   }
 }

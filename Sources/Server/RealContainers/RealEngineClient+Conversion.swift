@@ -38,7 +38,7 @@ extension RealEngineClient {
   ) async throws {
     let inputs = BuildKitClient.Inputs(context: recipe.context)
     try await buildWithBuildKit(inputs, options: recipe.frontendOptions, as: [name]) { event in
-      if case .failed(let failure) = event { throw RealEngineError(failure.message) }
+      if case .failed(let failure) = event { throw RealEngineError(ofPullOrBuild: failure.message) }
       if let text = event.json["stream"].string { onOutput(text) }
     }
   }
@@ -52,29 +52,6 @@ extension RealEngineClient {
       "labels": text(of: recipe.labels), "version": "1", "forcerm": "1",
     ]
     try build(context: recipe.context, parameters: parameters, onOutput: onOutput)
-  }
-
-  /// Builds an image from a tar archive, and blocks until that has ended.
-  func build(context: [UInt8], parameters: KeyValuePairs<String, String>, onOutput: (String) -> Void) throws {
-    let query = parameters.map { $0.key + "=" + PercentEncoding.encode($0.value) }.joined(separator: "&")
-    let request = EngineRequest(
-      "POST", "/build?" + query, headers: [HTTPHeader("Content-Type", "application/x-tar")], body: context)
-    var failure: String? = "the real engine has ended the build without an image"
-    var pending: [UInt8] = []
-    try connection.transfer(request) { _ in
-      true
-    } onBody: { bytes in
-      pending += bytes
-      while let end = pending.firstIndex(of: 0x0A) {
-        let line = (try? JSON.parse(Array(pending[..<end]))) ?? .null
-        pending.removeSubrange(...end)
-        if let text = line["stream"].string { onOutput(text) }
-        if line["aux"]["ID"].string != nil { failure = nil }
-        if let message = line["errorDetail"]["message"].string ?? line["message"].string { failure = message }
-      }
-      return true
-    }
-    if let failure { throw RealEngineError(failure) }
   }
 }
 

@@ -57,6 +57,28 @@ struct RealEngineSafetyTests {
     #expect(found == ["CANARY-client", "CANARY-helper", "stored [hidden"])
   }
 
+  @Test("the machines' image is built with the user's Docker Hub login and proxies, and a 429 names `docker login`")
+  func machineImage() throws {
+    let found = try lines(
+      of: """
+        mkdir -p helpers .docker; PATH=$HOME/helpers:$PATH
+        echo '{"Username": "me", "Secret": "secret"}' > answer
+        printf '#!/bin/sh\necho "helper: $(cat)" >> "$HOME/asked"; cat "$HOME/answer"' > helpers/docker-credential-test
+        chmod +x helpers/*
+        echo '{"credsStore": "test", "proxies": {"default": {"httpProxy": "http://proxy.test"}}}' > .docker/config.json
+        (DOCKER_API_VERSION=1.51 swarmlab up --real --workers 0 2>&1 || true) | grep -o 'run .docker login.'
+        cat asked; grep -e '^POST /build' -e ^buildargs requests
+        trap - EXIT
+        """)
+    let hub = "https://index.docker.io/v1/"
+    #expect(
+      found == [
+        "run `docker login`", "helper: \(hub)",
+        #"POST /build {"\#(hub)":{"username":"me","password":"secret","serveraddress":"\#(hub)"}}"#,
+        #"buildargs {"HTTP_PROXY":"http://proxy.test","http_proxy":"http://proxy.test"}"#,
+      ])
+  }
+
   @Test("a login is checked by the real engine, unless its registry is in the lab") func login() throws {
     let found = try lines(
       of: """

@@ -42,6 +42,9 @@ struct MadeImageFinder {
   private mutating func note(_ messages: [JSON]) {
     for message in messages {
       if !message["errorDetail"].isNull { hasFailed = true }
+      if let advice = message["errorDetail"]["message"].string.flatMap(RealEngineError.rateLimitAdvice(after:)) {
+        unsentNotices.append("Note: \(advice).")
+      }
       let text = (message["stream"].string ?? "").trimmed()
       if let name = text.wholeMatch(of: /Loaded image: (\S+)/)?.1 { names.append(String(name)) }
       if let id = text.wholeMatch(of: /Loaded image ID: (\S+)/)?.1 { ids.append(String(id)) }

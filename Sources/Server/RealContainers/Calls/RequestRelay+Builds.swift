@@ -1,15 +1,13 @@
 import BuildKit
 import Builder
-import DockerCLI
 import Engine
 import EngineAPI
-import EngineTransport
 import EngineTypes
 import NIOConcurrencyHelpers
 import NIOCore
 import SimBase
 
-/// Gives the built-in client what a user's own has: BuildKit, and the user's logins.
+/// Gives the built-in client BuildKit, which a user's own has.
 extension RequestRelay {
   /// Answers the client as `POST /build` does, and returns the images that `finder` has found.
   func buildWithBuildKit(_ order: BuildKitRequest, as names: [String], finder: MadeImageFinder) async throws -> [String]
@@ -31,17 +29,5 @@ extension RequestRelay {
       if !isHeard || isCancelled.withLockedValue(\.self) { throw RealEngineError("the build was cancelled") }
     }
     return finder.images
-  }
-
-  /// Returns a build with the user's logins for its images, unless its client has sent some.
-  nonisolated static func addingUsersLogins(to request: EngineRequest, forImages images: [String]) -> EngineRequest {
-    if request.header("X-Registry-Config") != nil { return request }
-    var logins: JSON = .object([])
-    for image in images {
-      logins[field: RegistryCredentialLookup.server(ofImage: image)] = DockerClientSettings().login(forImage: image)
-    }
-    var result = request
-    result.headers.append(HTTPHeader("X-Registry-Config", RegistryCredentialLookup.encode(logins)))
-    return result
   }
 }

@@ -116,7 +116,7 @@ import SimBase
     }
     let plain = confined.request
     // A credential helper may take its time.
-    let request = try await runOnNewThread { Self.addingUsersLogins(to: plain, forImages: build.images ?? []) }
+    let request = try await runOnNewThread { plain.addingUsersLogins(forImages: build.images ?? []) }
     return try await transfer(request, finder: finder)
   }
 

@@ -1,5 +1,6 @@
 import Archives
 import DockerCLI
+import Engine
 import EngineTypes
 import LabStore
 import NIOCore
@@ -58,6 +59,17 @@ public struct RealEngineClient: Sendable {
     let last = answer.suffix(16_384).split(separator: 0x0A).last.flatMap { try? JSON.parse(Array($0)) } ?? .null
     if let why = last["errorDetail"]["message"].string { throw RealEngineError(why, status: 500) }
     return last
+  }
+
+  /// Pulls an image. `login` is a client's `X-Registry-Auth` as the simulation has it; without one the user's is sent.
+  func pullImage(_ name: String, platform: RequestedPlatform = .native, login: String = "") async throws {
+    let target = "/images/create?fromImage=" + PercentEncoding.encode(name) + platform.queryParameter
+    do {
+      try await sendAndReturnLastProgressLine(
+        EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
+    } catch let failure as RealEngineError where !failure.isAbsence {
+      throw RealEngineError(ofPullOrBuild: failure.description, status: failure.status)
+    }
   }
 
   @discardableResult

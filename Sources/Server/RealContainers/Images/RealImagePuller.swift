@@ -111,9 +111,7 @@ import SimBase
 
   private func download(_ reference: ImageReference, platform: RequestedPlatform, login: String) async throws -> Image {
     let name = reference.nameOnEngine
-    let target = "/images/create?fromImage=" + PercentEncoding.encode(name) + platform.queryParameter
-    try await engine.sendAndReturnLastProgressLine(
-      EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", login)]))
+    try await engine.pullImage(name, platform: platform, login: login)
     guard let image = try await catalog.inspectImage(at: name, digest: reference.digest, platform: platform) else {
       throw RealEngineError("the real engine has pulled \(name), and shows no such image")
     }

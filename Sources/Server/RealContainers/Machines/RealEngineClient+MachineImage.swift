@@ -2,6 +2,7 @@ import Archives
 import Crypto
 import EmbeddedFiles
 import Engine
+import EngineTransport
 import EngineTypes
 import LabStore
 import Shell
@@ -55,16 +56,17 @@ extension RealEngineClient {
     if try await findImage(machineImageName) != nil { return }
     if settings.machines?.image != nil {
       onOutput("Pulling \(reference.familiar).\n")
-      let target = "/images/create?fromImage=" + PercentEncoding.encode(reference.familiar)
-      try await sendAndReturnLastProgressLine(
-        EngineRequest("POST", target, headers: [HTTPHeader("X-Registry-Auth", "")]))
-      return
+      return try await pullImage(reference.familiar)
     }
     onOutput("Building the nodes' image \(machineImageName). This takes a few minutes, once for all labs.\n")
     try await runOnNewThread {
       var context = TarArchive()
       context.add(TarArchive.Item(path: "Dockerfile", kind: .file(Array(Self.dockerfile.utf8)), mode: 0o644))
-      try build(context: context.bytes, parameters: ["t": machineImageName, "forcerm": "1"], onOutput: onOutput)
+      // A proxy's URL may hold a password, so no Dockerfile but swarmlab's own gets these arguments.
+      let proxies = DockerClientSettings().proxyBuildArguments(forEngine: settings.host)
+      try build(
+        context: context.bytes, parameters: ["t": machineImageName, "buildargs": proxies.text, "forcerm": "1"],
+        onOutput: onOutput)
     }
   }
 
