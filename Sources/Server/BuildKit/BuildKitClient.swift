@@ -68,7 +68,8 @@ package final class BuildKitClient {
     request.options = options.merging(["image-resolve-mode": "local"]) { given, _ in given }
     request.options["context"] = "http://buildkit-session/" + id
     request.exporter = "moby"
-    request.exporterOptions = ["name": names.joined(separator: ",")]
+    // The classic image store refuses an empty name.
+    if !names.isEmpty { request.exporterOptions = ["name": names.joined(separator: ",")] }
     var response = PBSolveResponse()
     let solve = control.startCall(method: "/moby.buildkit.v1.Control/Solve")
     let status = control.startCall(method: "/moby.buildkit.v1.Control/Status")
