@@ -141,7 +141,7 @@ def main():
     isolate()
     with Dockerd() as engine:
         import_images(engine)
-        lab = Lab(sys.argv[1], "--workers", "1", "--engine", engine.host, "--containers", "real")
+        lab = Lab(sys.argv[1], "--workers", "1", "--context", engine.host, "--containers", "real")
         try:
             lab.environment["DOCKER_CONFIG"] = lab.root + "/docker"
             Path(lab.root, "stack.yml").write_text(STACK)

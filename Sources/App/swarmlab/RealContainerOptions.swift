@@ -25,7 +25,7 @@ struct RealContainerOptions: ParsableArguments {
       valueName: "pattern"))
   var realImage: [String] = []
   @Option(
-    name: [.customLong("context"), .long],
+    name: .customLong("context"),
     help: ArgumentHelp(
       "The real engine, as a socket path, a tcp:// or ssh:// address or a context. (default: the one that docker uses)",
       valueName: "host"))

@@ -8,7 +8,8 @@ import Testing
       ("--containers real", "real"), ("--containers real --speed 2", "real time"),
       ("--share /srv", "add --containers real"), ("--images per-node", "add --containers real"),
       ("--real-image redis:7", "without a tag"),
-      ("--containers real --engine no-such-context", "not an engine that a lab can use"),
+      ("--containers real --context no-such-context", "not an engine that a lab can use"),
+      ("--containers real --engine far", "--context far"),
     ])
   func refusals(words: String, reason: String) throws {
     let command = try Command()

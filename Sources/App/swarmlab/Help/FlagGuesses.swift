@@ -12,7 +12,7 @@ enum FlagGuesses {
     "--rps": "--rate", "--lesson": "--lab", "--url": "--no-open", "-f": "-c", "--file": "-c",
     "--docker-version": "--engine-version", "list": "ls", "unpause": "resume", "skip": "advance", "forward": "advance",
     "start": "up", "--config": "-f", "--control-planes": "--managers",
-    "--stack-file": "-c", "--report": "--html", "--runs": "--seeds", "back": "rewind",
+    "--stack-file": "-c", "--report": "--html", "--runs": "--seeds", "back": "rewind", "--engine": "--context",
   ]
   /// What does to one node what these verbs do to a lab.
   private static let verbsForNode: [String: [String]] = [
