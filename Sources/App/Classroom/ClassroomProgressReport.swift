@@ -56,29 +56,24 @@ package struct ClassroomProgressReport: Sendable {
 
   /// The results as CSV, with one row per student and exercise. The byte order mark tells spreadsheets it is UTF-8.
   package var csv: String {
-    var columns = Self.firstColumns
-    if record.hasDetailedCSV { columns += Self.detailColumns }
-    if record.hasGradedCSV { columns += Self.gradeColumns }
-    if record.hasModelsInCSV { columns += ["models", "points", "max_points"] }
+    let columns = Self.columns
     let padding = Array(repeating: "", count: columns.count)
     let lines = ([columns] + rows.flatMap(csvRows)).map { ($0 + padding).prefix(columns.count).joined(separator: ",") }
     return "\u{FEFF}" + lines.joined(separator: "\r\n") + "\r\n"
   }
 
-  private static let firstColumns: [String] = [
-    "student", "lesson", "exercise", "result", "checks", "used_solution", "last_failure",
+  private static let columns: [String] = [
+    "student", "lesson", "exercise", "result", "checks", "used_solution", "last_failure", "hints", "started_at",
+    "solved_at", "seconds", "causes", "answers", "right", "wrong", "named_cause", "models", "points", "max_points",
   ]
-  private static let detailColumns: [String] = ["hints", "started_at", "solved_at", "seconds", "causes", "answers"]
-  private static let gradeColumns: [String] = ["right", "wrong", "named_cause"]
 
   /// Returns the cells of a student's rows. Empty cells at the end of a row are left out.
   private func csvRows(of student: PersistedClassroomState.Student, results: StudentResults) -> [[String]] {
     let name = student.name.csvNameCell
     var rows = results.isIncomplete ? [[name, "", "", "lost", "", "", StudentResults.lossNotice.csvCell]] : []
     // A lesson without exercises has a row for its answers.
-    let answered = record.hasDetailedCSV ? results.answers.map(\.lesson) : []
-    let others = Set((results.exercises.isEmpty ? [results.lesson] : []) + answered)
-    let gap = Array(repeating: "", count: Self.firstColumns.count + Self.detailColumns.count - 3)
+    let others = Set((results.exercises.isEmpty ? [results.lesson] : []) + results.answers.map(\.lesson))
+    let gap: [String] = Self.columns.drop { $0 != "exercise" }.prefix { $0 != "answers" }.map { _ in "" }
     for lesson in others.subtracting(results.exercises.map(\.lesson)).sorted() {
       let answers = results.answersText(toLesson: lesson).csvCell
       rows.append([name, lesson.csvCell] + gap + [answers] + results.rightAndWrongCounts(inLesson: lesson))

@@ -34,13 +34,6 @@ package struct PersistedClassroomState: Sendable {
   package var isOpen: Bool = true
   package var students: [Student] = []
   var announcement: Announcement?
-  /// Whether the CSV has hints, times, causes and answers. A class from before 1.0 keeps its seven columns, because
-  /// a spreadsheet may already read them.
-  private(set) var hasDetailedCSV: Bool = true
-  /// Whether the CSV also says which answers were right. A class from before 1.2 keeps its columns, too.
-  private(set) var hasGradedCSV: Bool = true
-  /// Whether the CSV ends with the models that a verdict rests on, and the points. A class from before 1.4 lacks those.
-  private(set) var hasModelsInCSV: Bool = true
   private var lastNumber: Int = 0
   /// The key in the join link. It is short because students type it from a projector.
   private(set) var joinKey: String = PersistedClassroomState.generateAccessKey(length: 10)
@@ -94,9 +87,6 @@ package struct PersistedClassroomState: Sendable {
     teacherKey = try parseAccessKey(stored["teacherKey"])
     url = stored["url"].string
     isOpen = stored["open"] == true
-    hasDetailedCSV = stored["detailedCSV"] == true
-    hasGradedCSV = stored["gradedCSV"] == true
-    hasModelsInCSV = stored["modelsInCSV"] == true
     announcement = Announcement(json: stored["announcement"])
     lessonPaths = stored["lessonPaths"].strings
     lesson = stored["lesson"].string ?? ""
@@ -125,8 +115,7 @@ package struct PersistedClassroomState: Sendable {
       "tls": tls.map { .stringArray([$0.certificate, $0.key]) } ?? .null, "seats": .int(Int64(seats)),
       "lessonPaths": .stringArray(lessonPaths), "lesson": .string(lesson), "open": .bool(isOpen),
       "joinKey": .string(joinKey), "teacherKey": .string(teacherKey), "lastNumber": .int(Int64(lastNumber)),
-      "students": .array(students), "announcement": announcement?.json ?? .null, "detailedCSV": .bool(hasDetailedCSV),
-      "gradedCSV": .bool(hasGradedCSV), "modelsInCSV": .bool(hasModelsInCSV),
+      "students": .array(students), "announcement": announcement?.json ?? .null,
     ]
     try folder.recordFile.write(stored)
   }

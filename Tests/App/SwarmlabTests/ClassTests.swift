@@ -55,7 +55,7 @@ import Testing
     #expect(found == [#""Student one","lesson","first",passed,2"#, "kkny68t08anh78zbc2g625lmd lesson-one"])
   }
 
-  @Test("a class of format 1 opens with its links, students and results") func format1() throws {
+  @Test("a class of format 1 opens with its links, students and results, and has all columns") func format1() throws {
     let found = try command.script(
       """
       mkdir -p "$SWARMLAB_HOME/.classes"; cp -R \(Command.repository)/Tests/Data/SavedClasses/format-1 "$SWARMLAB_HOME/.classes/class"
@@ -70,7 +70,8 @@ import Testing
     #expect(
       found == [
         "/join/samplejoin", "running already", #""김민지","103-why-is-it-pending","home-for-db",passed,2,true"#,
-        ",used_solution,last_failure", "is stopped",
+        ",used_solution,last_failure,hints,started_at,solved_at,seconds,causes,answers,right,wrong,named_cause,models,"
+          + "points,max_points", "is stopped",
       ])
   }
 }
