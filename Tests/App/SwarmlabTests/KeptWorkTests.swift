@@ -20,23 +20,19 @@ import Testing
     #expect(lines == ["kept as lab-kept", "my-work"])
   }
 
-  @Test(arguments: [
-    ("true", ["second", "first"]), ("swarmlab up --name lab-kept; swarmlab stop --name lab-kept", ["first", "second"]),
-    (#"echo '{"name":"lab","id":1}' >labs/lab-kept/replaced"#, ["first", "second"]),
-  ])
-  func anIncidentTakesTheFirstNameUnlessItWasUsedOrIsOfAnEarlierBuild(between: String, volumes: [String]) throws {
+  @Test func aKeptLabKeepsItsNameWhenAnIncidentReplacesAnother() throws {
     let lines = try Command().script(
       """
       printf '%s\\n' 'nodes: {managers: 1, workers: 0}' '```console' '$ true' '```' >a.lab.md
       { swarmlab up --workers 0; swarmlab docker volume create first; swarmlab lab goto --fresh a.lab.md end
-        swarmlab docker volume create second; \(between)
+        swarmlab docker volume create second
         swarmlab lab incident --seed 1 --only forgotten-drain --start one.lab.md; } >&2
       for name in lab-kept lab-kept2; do
         swarmlab up --name $name >&2; swarmlab docker --name $name volume ls -q; swarmlab down --name $name >&2
       done
       """
     ).lines
-    #expect(lines == volumes)
+    #expect(lines == ["first", "second"])
   }
 
   @Test(arguments: [0, 1, 4]) func aLabKeepsItsNameIfItsSuccessorCannotBeWritten(blocks: Int) throws {

@@ -51,7 +51,6 @@ extension LabFilesCommand {
         throw LabError.refused("\(file) exists already, so nothing was written. Name another file.")
       }
       let folder = try LessonLabNameOption.labFolder(lab.name)
-      let replacesOwnWork = start && Lesson(of: folder)?.document.causes.isEmpty != false
       let seed = seed ?? .random(in: Incident.randomSeeds)
       let incident = try Incident.generate(
         seed: seed, level: level, recipes: readRecipes(), application: readApplication(),
@@ -62,8 +61,7 @@ extension LabFilesCommand {
         with: Array(incident.labFile(inKorean: file.hasSuffix(".ko.lab.md")).utf8))
       CommandLineIO.printLine("Wrote \(file): incident \(seed), level \(level).")
       guard start else { return CommandLineIO.printLine("Next:\n  \(CommandLineIO.program) up --lab \(file)") }
-      try RecreateLabCommand.recreateLab(
-        folder, for: LabFileLoader.readLesson(file), claimsFirstKeptName: replacesOwnWork)
+      try RecreateLabCommand.recreateLab(folder, for: LabFileLoader.readLesson(file))
       CommandLineIO.printLine("Dashboard: \(try DashboardCommand.fetchDashboardURL(of: folder))")
     }
 

@@ -1,6 +1,5 @@
 import LabFiles
 import ArgumentParser
-import EmbeddedFiles
 import LabClient
 import LabStore
 import Lessons
@@ -41,9 +40,7 @@ struct RecreateLabCommand: ParsableCommand {
   }
 
   /// Replaces the lab with a new one that has the lesson's required nodes. The dashboard's URL stays the same.
-  static func recreateLab(
-    _ folder: LabFolder, for lesson: Lesson, section: Int? = nil, claimsFirstKeptName: Bool = false
-  ) throws {
+  static func recreateLab(_ folder: LabFolder, for lesson: Lesson, section: Int? = nil) throws {
     try folder.folders.createDirectories()
     let old = try? folder.readConfiguration()
     // The plan is built before the lab is removed, because the lesson's machines or images may be rejected.
@@ -58,7 +55,6 @@ struct RecreateLabCommand: ParsableCommand {
     plan.tlsSecret = old?.tlsSecret ?? plan.tlsSecret
     let page = try? Files.read(folder.dashboardPath)
     let hadShell = Files.exists(folder.shellPath)
-    let givesWay = BuiltInLabs.incidentLevel(of: lesson.path) != nil && !Files.exists(folder.lessonPath)
     // Real containers outlive a server that was killed.
     if folder.holder == nil { _ = StopLabCommand.stopProgramsOfKilledServer(in: folder) }
     let earlierNames = ReplacedLabs(of: folder).visibleNames
@@ -71,8 +67,7 @@ struct RecreateLabCommand: ParsableCommand {
         if let page { try Files.write(page, to: folder.dashboardPath) }
       } onStart: {
         hasStarted = true
-        guard let keptName else { return }
-        if claimsFirstKeptName || givesWay { claimFirstName(for: keptName, of: folder) } else { announce(keptName) }
+        if let keptName { announce(keptName) }
       }
       if let failure { throw LabError.refused(failure) }
     } catch  where !hasStarted {
@@ -87,18 +82,6 @@ struct RecreateLabCommand: ParsableCommand {
   private static func announce(_ keptName: String) {
     CommandLineIO.writeError(
       "Your lab is stopped and kept as \(keptName). `\(CommandLineIO.program) up --name \(keptName)` starts it again.")
-  }
-
-  private static func claimFirstName(for keptName: String, of folder: LabFolder) {
-    let replaced = ReplacedLabs(of: folder)
-    do {
-      let name = try replaced.claimFirstName(forLabKeptAs: keptName)
-      announce(name)
-      if name != keptName { CommandLineIO.writeError("The older lab of that name is now \(keptName).") }
-    } catch {
-      CommandLineIO.writeError("warning: \(error)")
-      announce(replaced.visibleNames.first ?? keptName)
-    }
   }
 
   /// Puts the old lab back after the new one has failed to start. Returns whether it is back.

@@ -91,26 +91,6 @@ package struct ReplacedLabs: Sendable {
     return true
   }
 
-  /// Gives the lab that an incident has replaced the first name that is only provisionally taken, and returns that. The
-  /// lab that had it gets `name` in exchange.
-  ///
-  /// Scripts for 1.1.0 rely on this, since only such labs got names there.
-  package func claimFirstName(forLabKeptAs name: String) throws(LabError) -> String {
-    let lock = try lab.folders.acquireGlobalLock()
-    defer { withExtendedLifetime(lock) {} }
-    guard let (id, folder) = visible.first(where: { $0.folder.name == name }), folder.holder == nil else { return name }
-    try writeRecord(in: folder, id: id, isProvisional: false)
-    guard let first = takenFolders.prefix(while: { $0.name != name }).first(where: hasProvisionalName) else {
-      return name
-    }
-    // After each step, both are whole labs that `ls` shows.
-    let spare = freeFolder
-    try Self.move(first, to: spare)
-    try Self.move(folder, to: first)
-    try Self.move(spare, to: folder)
-    return first.name
-  }
-
   /// Makes ordinary labs of those that builds up to 1.1.0 hid outside classes too.
   package static func revealHiddenLabs(among folders: LabFolderLocator) throws(LabError) {
     let names = Files.visibleEntryNames(in: folders.state + hiddenFolder)
@@ -176,36 +156,25 @@ package struct ReplacedLabs: Sendable {
     return max(now, (taken.max() ?? 0).saturatingAdd(1))
   }
 
-  private func keptFolder(numbered number: Int) -> LabFolder {
-    lab.folders.labFolder(named: number == 1 ? keptName : "\(keptName)\(number)")
+  /// The first of `NAME-kept`, `NAME-kept2` and so on that does not exist.
+  private var freeFolder: LabFolder {
+    var folder: LabFolder = lab.folders.labFolder(named: keptName)
+    var number: Int = 1
+    while Files.exists(folder.path) {
+      number += 1
+      folder = lab.folders.labFolder(named: "\(keptName)\(number)")
+    }
+    return folder
   }
-
-  /// `NAME-kept`, `NAME-kept2` and so on, up to the first that does not exist.
-  private var takenFolders: [LabFolder] {
-    Array((1...).lazy.map(keptFolder(numbered:)).prefix { Files.exists($0.path) })
-  }
-
-  private var freeFolder: LabFolder { keptFolder(numbered: takenFolders.count + 1) }
 
   private static func record(in folder: LabFolder) -> JSON {
     (try? JSON.parse(Files.read(folder.replacedPath))) ?? .null
   }
 
-  private func writeRecord(in folder: LabFolder, id: Int64, isProvisional: Bool) throws(LabError) {
-    let record: JSON = ["name": .string(lab.name), "id": .int(id), "provisional": .bool(isProvisional)]
-    try Files.write(Array(record.text.utf8), to: folder.replacedPath)
-  }
-
-  private func hasProvisionalName(_ folder: LabFolder) -> Bool {
-    // Whoever has started the lab under its new name relies on that name.
-    if folder.holder != nil || Files.exists(folder.socketsPointerPath) { return false }
-    let record = Self.record(in: folder)
-    return record["name"].string == lab.name && record["provisional"] == true
-  }
-
   private func makeVisible(_ folder: LabFolder, id: Int64) throws(LabError) -> String {
     let target = freeFolder
-    try writeRecord(in: folder, id: id, isProvisional: true)
+    let record: JSON = ["name": .string(lab.name), "id": .int(id)]
+    try Files.write(Array(record.text.utf8), to: folder.replacedPath)
     // The dashboard's address stays with the name.
     try Files.removeFile(folder.dashboardPath)
     try Self.move(folder, to: target)
