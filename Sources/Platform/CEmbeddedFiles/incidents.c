@@ -14,9 +14,6 @@ static const EmbeddedFile incidents[] = {
 {"shop.yml", (Text){
 #embed "../../Teaching/Incidents/Data/shop.yml"
 , 0}},
-{"site.yml", (Text){
-#embed "../../Teaching/Incidents/Data/site.yml"
-, 0}},
 {"variants.yml", (Text){
 #embed "../../Teaching/Incidents/Data/variants.yml"
 , 0}},

@@ -26,9 +26,6 @@ package struct Incident: Sendable {
   package static let levels: ClosedRange<Int> = 1...3
   package static let randomSeeds: ClosedRange<UInt64> = 1...999_999
   private static let mostDraws: Int = 8
-  /// The kinds of cause that 1.1.0 did not have. They are drawn only if a recipe has them, because a longer list would
-  /// give every seed another incident than the one that a teacher has prepared.
-  private static let laterKinds: Set<Cause.Kind> = [.notRebalanced, .entryNodeLost]
 
   package static let builtInRecipes: [IncidentRecipe] = embeddedRecipes(in: "recipes.yml")
   /// The recipes that are drawn only if they are asked for.
@@ -55,28 +52,9 @@ package struct Incident: Sendable {
   /// Draws causes until a simulation shows that they make a fair incident. The arguments determine the result.
   ///
   /// With `testsRecipes`, it also tries a restart of the lab, and warns of a recipe that fails only that or the deployment.
-  /// Recipes that fail on the shop are then tried on the plain site.
   package static func generate(
     seed: UInt64, level: Int, recipes: [IncidentRecipe] = builtInRecipes, application: IncidentApplication? = nil,
     testsRecipes: Bool = false
-  ) throws(LabError) -> Incident {
-    do {
-      return try rehearseDraws(
-        seed: seed, level: level, recipes: recipes, application: application, testsRecipes: testsRecipes)
-    } catch let failure {
-      let site = IncidentApplication.builtIn(IncidentFrame.builtIn.plainSite, seed: seed)
-      guard testsRecipes, application == nil,
-        var incident = try? rehearseDraws(
-          seed: seed, level: level, recipes: recipes, application: site, testsRecipes: true)
-      else { throw failure }
-      let reason = "\(failure)".split(separator: "\n").last?.trimmed() ?? ""
-      incident.warnings.insert("this incident breaks the plain site, as the shop gave none: \(reason)", at: 0)
-      return incident
-    }
-  }
-
-  private static func rehearseDraws(
-    seed: UInt64, level: Int, recipes: [IncidentRecipe], application: IncidentApplication?, testsRecipes: Bool
   ) throws(LabError) -> Incident {
     var discarded: [String] = []
     // Few recipes give the same draw several times, and a rehearsal is slow.
@@ -123,8 +101,7 @@ package struct Incident: Sendable {
     var shuffled = recipes.map { application.hasStackFile ? $0.inStackFile : $0 }
     random.shuffle(&shuffled)
     // Each kind of cause has the same chance, however many recipes it has.
-    var kinds = Cause.Kind.allCases.filter { kind in !laterKinds.contains(kind) || recipes.contains { $0.cause == kind }
-    }
+    var kinds = Cause.Kind.allCases.filter { kind in recipes.contains { $0.cause == kind } }
     random.shuffle(&kinds)
     shuffled = kinds.flatMap { kind in shuffled.filter { $0.cause == kind } }
     var causes: [PlantedCause] = []

@@ -21,10 +21,9 @@ package struct IncidentApplication: Sendable {
     self.values = values
   }
 
-  /// Returns a built-in application, with the names that a seed gives it.
-  static func builtIn(_ template: IncidentFrame.Application = IncidentFrame.builtIn.shop, seed: UInt64)
-    -> IncidentApplication
-  {
+  /// Returns the shop, with the names that a seed gives it.
+  static func builtIn(seed: UInt64) -> IncidentApplication {
+    let template: IncidentFrame.Application = IncidentFrame.builtIn.shop
     var random = SeededRNG(seed: seed, label: "incident application")
     let values = template.choices.draw(using: &random).merging(template.values) { own, _ in own }
     let services = template.services.map { $0.mapValues { $0.filled(with: values) } }

@@ -2,9 +2,9 @@ import EmbeddedFiles
 import SimBase
 import YAML
 
-/// The content of `frame.yml`, `shop.yml` and `site.yml`: what all incidents share.
+/// The content of `frame.yml` and `shop.yml`: what all incidents share.
 struct IncidentFrame: Sendable {
-  /// A built-in application, before a seed has chosen its names.
+  /// The built-in application, before a seed has chosen its names.
   struct Application: Sendable {
     let choices: ValueChoices
     let values: Placeholders
@@ -16,7 +16,6 @@ struct IncidentFrame: Sendable {
   let values: Placeholders
   let texts: [String: TranslatedText]
   let shop: Application
-  let plainSite: Application
 
   static let builtIn: IncidentFrame = {
     do { return try IncidentFrame() } catch {
@@ -31,17 +30,14 @@ struct IncidentFrame: Sendable {
     func placeholders(_ field: YAMLField) throws -> Placeholders {
       Dictionary(uniqueKeysWithValues: try field.keyValueStrings())
     }
-    func application(_ root: YAMLField) throws -> Application {
-      try Application(
-        choices: ValueChoices(root.required("choices")), values: placeholders(root.required("values")),
-        services: root.required("services").elements().map(placeholders))
-    }
     let root = try read("frame.yml")
     lab = try root.required("lab").stringValue()
     values = try placeholders(root.required("values"))
     texts = Dictionary(uniqueKeysWithValues: try root.required("texts").pairs().map { ($0, try TranslatedText($1)) })
-    shop = try application(read("shop.yml"))
-    plainSite = try application(read("site.yml"))
+    let application = try read("shop.yml")
+    shop = try Application(
+      choices: ValueChoices(application.required("choices")), values: placeholders(application.required("values")),
+      services: application.required("services").elements().map(placeholders))
   }
 
   /// All placeholders that a recipe can use without defining them.

@@ -28,12 +28,6 @@ import Testing
     #expect(lines == ["causes: [node-unavailable]", "Look.", "causes: [node-unavailable]", "보세요."])
   }
 
-  @Test("a seed gives the causes that 1.1.0 gave, although there are more kinds of cause now")
-  func releasedSeed() throws {
-    let script = "swarmlab lab incident --seed 4 --level 2 a.lab.md >&2; grep ^causes a.lab.md"
-    #expect(try Command().script(script).lines == ["causes: [engine-stopped, node-unavailable]"])
-  }
-
   @Test(
     "a bad recipe is refused with its reason, and no file is written",
     arguments: [
@@ -103,8 +97,8 @@ import Testing
       "does not return order 1001 as it was stored"
     ),
     (
-      "restart-condition-none", "docker service update -d --force shop_cache",
-      "shop_cache no longer replaces a task that ends"
+      "restart-condition-none", "docker service update -d --force shop_db",
+      "shop_db no longer replaces a task that ends"
     ),
     (
       "cache-password",
@@ -144,15 +138,14 @@ import Testing
     #expect(text.contains("docker swarm unlock") && text.contains("node-unavailable"), "\(text)")
   }
 
-  @Test func aRecipeThatFailsOnTheShopBreaksThePlainSite() throws {
-    let recipes = Command.repository + "/Tests/Compatibility/files/recipes.yml"
+  @Test func aRecipeThatFailsOnTheShopIsRefusedWithItsName() throws {
+    let recipes = Command.repository + "/Tests/Data/Incidents/recipes.yml"
     let text = try Command().script(
       """
-      swarmlab lab incident --seed 1 --recipes '\(recipes)' --only api-recreated a.lab.md 2>&1
-      grep -o 'httpd:2.4-alpine' a.lab.md
+      swarmlab lab incident --seed 1 --recipes '\(recipes)' --only api-recreated a.lab.md 2>&1 || test ! -e a.lab.md
       """
     ).out
-    #expect(text.contains("breaks the plain site") && text.contains("httpd:2.4-alpine"), "\(text)")
+    #expect(text.contains("correct the recipes:\n  api-recreated: "), "\(text)")
   }
 
   @Test func anInterruptedSetupIsMadeAgain() throws {

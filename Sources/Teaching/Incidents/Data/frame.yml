@@ -44,7 +44,7 @@ values:
   spec-of: docker service inspect --format '{{json .Spec}}'
   task-errors: docker service ps --no-trunc --format '{{.Name}} {{.CurrentState}} {{.Error}}'
 
-  # These are a drill's and the plain site's. shop.yml has its own.
+  # These are a drill's. shop.yml has its own.
   site-path: ""
   application-text: <drill-text>
   # Chance decides on how many nodes the replicas run.
@@ -199,9 +199,6 @@ texts:
     ko: >-
       쇼핑몰의 당직 근무 중입니다. `curl <manager>:<port>/orders/1001`은 어느 노드로 보내든 주문을 반환해야 합니다. 프록시 `<front>`가
       `<api>`에 요청을 전달하고, 이 서비스가 `<cache>`와 `<db>`를 호출합니다. `/orders`는 모든 주문을 나열합니다. 팀은 <manager>에서 `<deploy>` 명령으로 배포합니다.
-  site-text:
-    en: You are on call for a shop. The proxy `<front>` takes requests on port <port> of every node, and passes them to `<api>`.
-    ko: 쇼핑몰의 당직 근무 중입니다. 프록시 `<front>`는 모든 노드의 <port>번 포트에서 요청을 받아 `<api>`에 전달합니다.
   drill-text:
     en: This is a drill on a copy of your swarm. Each program is a stand-in that answers on its ports, and needs no other service.
     ko: 여러분의 스웜을 본뜬 훈련입니다. 각 프로그램은 자기 포트에서 응답하는 대역이며, 다른 서비스를 필요로 하지 않습니다.
