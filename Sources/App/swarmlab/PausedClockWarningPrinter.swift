@@ -64,7 +64,6 @@ final class PausedClockWarningPrinter {
     guard !Self.isPrinted, let folder = cachedLabFolder() else { return }
     let clock = Self.fetchClockStatus(of: folder)
     guard clock["paused"].bool == true, clock["advancingTo"].isNull else { return }
-    // The server of an earlier build does not count its waiting requests.
     if case .response(let isPending) = wait, clock["waitingRequests"].int == 0 || !isPending() { return }
     Self.printNoticeOnce(for: folder)
   }

@@ -29,7 +29,8 @@ struct SharedFolderAdder {
     var changed = plan
     changed.real?.shared = folders
     if !options.areWanted { options.warnOfExposingShares(in: settings, of: folder) }
+    let control: LabControlSocketClient? = folder.isRunning ? try LabControlSocketClient(folder) : nil
     try folder.saveConfiguration(changed)
-    if folder.isRunning { _ = try LabControlSocketClient(folder).post("/share", ["folders": .stringArray(folders)]) }
+    _ = try control?.post("/share", ["folders": .stringArray(folders)])
   }
 }

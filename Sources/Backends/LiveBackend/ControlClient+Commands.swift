@@ -33,13 +33,7 @@ extension LabControlSocketClient {
     case .clock(.step(let events)): return .clock(ClockStatus(try post("/clock/step", ["events": .int(events)])))
     case .clock(.rewind(let target)): return .rewound(RewindResult(try rewindClock(target)))
     case .explain(let name): return .explanation(try post("/explain", ["name": .string(name)]))
-    case .follow(let request):
-      let reply = try post("/explain", request.json)
-      // The server of a lab that an earlier release started explains the whole swarm instead.
-      guard reply["kind"] == "request" else {
-        throw .refused("this lab's server is too old to follow a request. `swarmlab stop` and `up` replace it.")
-      }
-      return .explanation(reply)
+    case .follow(let request): return .explanation(try post("/explain", request.json))
     case .census: return .census(SwarmCensus(json: try get("/census")))
     case .wait(let duration):
       _ = try post("/wait", ["for": .string("\(duration.nanoseconds)ns")])

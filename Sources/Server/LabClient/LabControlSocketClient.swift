@@ -13,8 +13,14 @@ public struct LabControlSocketClient {
   /// Creates a control client that sends its requests through `client`.
   package init(_ folder: LabFolder, by client: any EngineClient) { (self.folder, self.client) = (folder, client) }
 
-  /// Creates a client for this lab. Throws if the lab is not running.
+  /// Creates a client for this lab. Throws if the lab is not running, or if another version of swarmlab serves it.
   package init(_ folder: LabFolder, observer: WaitObserver? = nil) throws(LabError) {
+    try self.init(ofAnyVersion: folder, observer: observer)
+    try requireSameVersion()
+  }
+
+  /// Creates a client for the requests by which a lab is found and stopped, which every version answers.
+  init(ofAnyVersion folder: LabFolder, observer: WaitObserver? = nil) throws(LabError) {
     self.folder = folder
     try folder.checkRunning()
     do {
@@ -22,6 +28,19 @@ public struct LabControlSocketClient {
     } catch {
       throw .refused(error.reason)
     }
+  }
+
+  /// Only the versions are compared, so that a running lab stays usable when swarmlab is rebuilt or copied.
+  private func requireSameVersion() throws(LabError) {
+    let build: String = try get("/status?only=build")["build"].string ?? "of an unknown version"
+    let version: Substring = build.prefix { $0 != "+" }
+    if version == BuildVersion.version { return }
+    let isInClass: Bool = (try? folder.readConfiguration())?.isConfined == true
+    let group: String = isInClass ? "swarmlab class" : "swarmlab"
+    let option: String = isInClass || folder.name == LabNameRules.standard ? "" : " --name \(folder.name)"
+    throw .refused(
+      "lab \(folder.name) is served by swarmlab \(version), and this is \(BuildVersion.version). "
+        + "`\(group) stop\(option)` and then `\(group) up\(option)` restart it with all its data.")
   }
 
   /// Sends a GET request and returns the JSON response.
@@ -122,7 +141,7 @@ extension LabFolderLocator {
     let running = labs.filter(\.isRunning)
     return (running + labs).first { lab in
       if host.hasPrefix("tcp://\(LoopbackAddresses.localhost):") {
-        let nodes = (try? LabControlSocketClient(lab).get("/status"))?["nodes"].array ?? []
+        let nodes = (try? LabControlSocketClient(ofAnyVersion: lab).get("/status"))?["nodes"].array ?? []
         return nodes.contains { [$0["tcp"].string, $0["tls"].string].contains(String(host.dropFirst(6))) }
       }
       return host.hasPrefix("unix://" + lab.sockets.folder + "/")

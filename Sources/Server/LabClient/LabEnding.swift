@@ -61,7 +61,7 @@ extension LabFolder {
         polls = 0
       }
       // A process that is not visible from here, perhaps in another container, may still be reachable by its socket.
-      if signalled == nil && polls == 50 { _ = try? LabControlSocketClient(self).post("/stop") }
+      if signalled == nil && polls == 50 { _ = try? LabControlSocketClient(ofAnyVersion: self).post("/stop") }
       if polls == pollLimit, let signalled { kill(signalled, SIGKILL) }
       if polls > pollLimit + 100 {
         throw .refused(

@@ -15,6 +15,7 @@ import World
 /// | Request | Does |
 /// |---|---|
 /// | `GET /status`, `GET /clock`, `GET /ports`, `GET /links`, `GET /trace` | the lab's status |
+/// | `GET /status?only=build` | only the server's `build`, which is quick in a large lab and wakes no sleeping one |
 /// | `POST /clock/pause`, `/clock/resume`, `/clock/speed {"speed":F}` | sets the clock's pace |
 /// | `POST /clock/advance {"for":D}`, `/clock/step {"events":N}` | advances the clock and then responds; disconnecting cancels it |
 /// | `POST /clock/rewind` with `{"by":D}`, `{"to":D}`, `{"undo":true}` or `{}` | back in time; `{}` to before the last command |
@@ -47,6 +48,9 @@ extension LabServer: DashboardServerDelegate {
   package var isWithholding: Bool { challenge?.openChallenge != nil }
 
   package func handleControlRequest(_ request: EngineRequest, from connection: HTTPConnection) {
+    if request.target == "/status?only=build" {
+      return sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("build", BuildVersion.identity) })
+    }
     recordUse()
     processPendingWork()  // Catch up, so that the response is current.
     rewinder?.recordLessonProgressIfChanged()

@@ -37,8 +37,8 @@ import Testing
     #expect(folder.holder == nil)
   }
 
-  @Test("a process ID written by an older build's server is read as that of a running lab")
-  func olderBuild() throws {
+  @Test("a lock file with only a process ID means a running lab")
+  func bareProcessID() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
     let lock = try FileLock(waitingFor: folder.pidPath)
@@ -98,18 +98,15 @@ import Testing
     #expect(!Files.exists(sockets.folder))
   }
 
-  @Test("stale sockets of a build that wrote no marker are removed, but other unmarked files are kept")
+  @Test("a socket folder without a marker is reported, and left as it is")
   func unmarked() throws {
     defer { try? Files.remove(root) }
     let folder = try lab()
     let sockets = try leaveStaleSockets(folder)
     try Files.remove(sockets.folder + "/.lab")
-    #expect(try folder.sockets.removeStaleSockets(for: folder) == nil)
-    #expect(!Files.exists(sockets.folder))
-    try Files.makeFolder(sockets.folder)
     #expect(
       try folder.sockets.removeStaleSockets(for: folder) == UndeletedFolder(folder: sockets.folder, names: []))
-    #expect(Files.exists(sockets.folder))
+    #expect(Files.exists(sockets.control))
   }
 
   @Test("a lab skips a socket folder in which another lab's server listens, and uses the next")

@@ -42,9 +42,7 @@ struct DashboardCommand: ParsableCommand {
   /// Returns the URL of a running lab's dashboard.
   static func fetchDashboardURL(of folder: LabFolder) throws -> String {
     guard let address = try LabControlSocketClient(folder).get("/status")["dashboard"].string else {
-      throw LabError.refused(
-        "lab \(folder.name) is served by an older swarmlab, which has no dashboard: `swarmlab stop`, then `swarmlab up`."
-      )
+      throw LabError.refused("lab \(folder.name) belongs to a class, so only its student's link opens its dashboard.")
     }
     return LabGatewayAddress(of: folder).dashboardURL ?? address
   }

@@ -43,14 +43,6 @@ struct DiffLabsCommand: ParsableCommand {
   private func fetchInventory(ofLab name: String) throws -> LabInventory {
     try LabNameRules.validate(name, objectKind: "lab")
     let client = try LabControlSocketClient(LabFolderLocator.current().existingLab(named: name))
-    do {
-      return LabInventory(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
-    } catch {
-      if error != .refused("page not found") { throw error }
-      let program = CommandLineIO.program
-      throw LabError.refused(
-        "lab \(name) is served by an earlier build, which does not report specs. `\(program) stop --name \(name)` and "
-          + "`\(program) up --name \(name)` restart its nodes on this one.")
-    }
+    return LabInventory(scene: try client.get("/scene"), objects: try client.get("/specs").array ?? [])
   }
 }

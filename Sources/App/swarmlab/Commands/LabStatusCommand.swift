@@ -27,13 +27,13 @@ struct LabStatusCommand: ParsableCommand {
       CommandLineIO.printLine("Lab \(folder.name) is \(standing)\(process): \(plan.summary), seed \(plan.seed).")
       return
     }
-    let status = try LabControlSocketClient(folder).get("/status")
-    let unmodelled = (try? LabControlSocketClient(folder).get("/unmodelled"))?["notModelled"].array ?? []
-    // The server of an earlier build does not describe its machines.
-    let machines: [JSON]? = (try? LabControlSocketClient(folder).get("/machines"))?["nodes"].array
+    let control = try LabControlSocketClient(folder)
+    let status = try control.get("/status")
+    let unmodelled: [JSON] = try control.get("/unmodelled")["notModelled"].array ?? []
+    let machines: [JSON] = try control.get("/machines")["nodes"].array ?? []
     let absence: String? = (try? folder.readConfiguration())?.realEngine?.reasonForAbsence
     if json {
-      let nodes = JSON.Field("nodes", machines.map(JSON.array) ?? status["nodes"])
+      let nodes = JSON.Field("nodes", .array(machines))
       var fields: [JSON.Field] = (status.fields ?? []).map { $0.key == nodes.key ? nodes : $0 }
       if let absence { fields.append(JSON.Field("realEngineAbsence", .string(absence))) }
       CommandLineIO.printLine(JSON.object(fields + [JSON.Field("notModelled", .array(unmodelled))]).text)
@@ -53,11 +53,11 @@ struct LabStatusCommand: ParsableCommand {
     for bug in status["bugs"].array ?? [] {
       CommandLineIO.printLine("BUG           this is a bug in swarmlab, please report it: \(bug.string ?? "?")")
     }
-    if let machines, machines.contains(where: { $0["role"].string != nil }) {
+    if machines.contains(where: { $0["role"].string != nil }) {
       let leaders = machines.filter { $0["leader"] == true }.compactMap { $0["name"].string }
       CommandLineIO.printLine("leader        \(leaders.isEmpty ? "none" : leaders.joined(separator: ", "))")
     }
-    printMachines(machines ?? [])
+    printMachines(machines)
     if let real = try folder.readConfiguration().real {
       CommandLineIO.printLine(
         "real engine   \(real.host)\(real.machines == nil ? "" : ", with a real machine for each node")")
@@ -72,7 +72,7 @@ struct LabStatusCommand: ParsableCommand {
     }
     CommandLineIO.printLine("trace         \(status["trace"].string ?? "?")")
     CommandLineIO.printLine("")
-    NodeTablePrinter.printNodes(machines.map { ["nodes": .array($0)] } ?? status)
+    NodeTablePrinter.printNodes(["nodes": .array(machines)])
   }
 
   /// Prints one line for each combination of version, architecture and size.

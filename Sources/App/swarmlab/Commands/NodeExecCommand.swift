@@ -48,8 +48,7 @@ struct NodeExecCommand: ParsableCommand {
       return BuiltInDockerCLIRunner.run(
         Array(arguments.dropFirst()), dockerHost: folder.sockets.dockerHost(forNode: node))
     }
-    // The server of a lab that an earlier release started does not know this route.
-    if (try? LabControlSocketClient(folder).get("/off"))?["nodes"].strings.contains(node) == true {
+    if try LabControlSocketClient(folder).get("/off")["nodes"].strings.contains(node) {
       CommandLineIO.writeError(ClusterNode.offMessage(for: node, labArgument: lab.nameArgument))
       return .failure
     }

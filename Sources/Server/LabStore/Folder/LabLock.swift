@@ -86,7 +86,6 @@ extension LabFolder {
     if !FileLock.isHeld(atPath: pidPath) { return nil }
     let text = String(decoding: (try? Files.read(pidPath)) ?? [], as: UTF8.self)
     let fields = text.prefix { $0 != "\n" }.split(separator: " ")
-    // Servers of older builds write only their process ID, whatever their status.
     let standing = fields.dropFirst().first.flatMap { LabRunState(rawValue: String($0)) } ?? .running
     return LabLockOwner(pid: fields.first.flatMap { Int32($0) }, status: standing)
   }

@@ -108,8 +108,6 @@ public struct LabSocketFolder: Sendable {
       if let mark = OwnerMarkerFile(at: markPath) {
         if !mark.identifiesOwner(as: lab) && mark.ownerExists { return false }
         _ = try removeSockets(named: mark.names)
-      } else if Files.exists(control) {
-        _ = try removeSockets(named: names)  // Older builds wrote no marker file.
       }
     }
     try Files.makeFolder(folder)
@@ -129,10 +127,6 @@ public struct LabSocketFolder: Sendable {
       // The remaining files belong to no known lab.
       try Files.removeFile(markPath)
       return remainder
-    }
-    // Older builds wrote no marker file.
-    if Files.exists(control), let plan = try? lab.readConfiguration() {
-      return try removeSockets(named: LabSocketFolder.socketNames(for: plan))
     }
     return Files.exists(lab.socketsPointerPath) ? UndeletedFolder(folder: folder, names: []) : nil
   }
