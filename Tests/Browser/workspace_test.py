@@ -39,10 +39,18 @@ class Workspace(desk_test.Desk):
         upload.write_bytes(bytes(range(256)))
         self.page.set_input_files(".editor input[type=file]", upload)
         self.click("a b.bin")
-        self.shows(".editor-status", "only be downloaded")
+        self.shows(".editor-status", "not plain UTF-8 text")
         with self.page.expect_download() as download:
             self.click("Download")
         self.assertEqual(download.value.path().read_bytes(), upload.read_bytes())
+
+    def test_a_file_that_saving_would_damage_cannot_be_edited(self):
+        self.sit_down()
+        for name, content in (("utf-16", r"\377\376a\0"), ("cp949", r"\260\372"), ("return", r"a\rb")):
+            self.type(f"printf '{content}' >{name}; vi {name}")
+            self.shows(".editor-status", "not plain UTF-8 text")
+            expect(self.page.get_by_label("File contents")).to_be_hidden()
+            self.click("Close")
 
     def test_two_terminals_on_one_node_and_a_link_to_a_port(self):
         self.sit_down()

@@ -81,7 +81,7 @@ import Testing
     "a command that takes its files from a folder runs above that folder",
     arguments: [
       "cp app/* . && sh run.sh", "cp -r ./app/. . && docker build -t web . && sh *.sh", "cp a*/* . && sh run.sh",
-      "from=app; cp $from/* . && sh run.sh", "mv app src && cp src/* . && sh run.sh",
+      "from=app; cp $from/* . && sh run.sh", "cp app/*.sh . && sh run.sh",
     ])
   func copyingCommands(command: String) throws {
     let found = try run(
@@ -94,6 +94,47 @@ import Testing
       """)
     let (ann, late, two) = (#""ann",graded,3,4.5,3,0"#, #""late",graded,3,4.5,3,0"#, #""two",graded,3,4.5,3,0"#)
     #expect(found == [ann, late, #""idle",graded,0,4.5,0,0"#, two, #""late""#])
+  }
+
+  @Test(
+    "a copy does not hide a project that lies beside a report",
+    arguments: ["cp app/* . && sh run.sh", "cp /etc/* /tmp; sh app/run.sh", "cp app/run.sh . && sh run.sh"])
+  func copyBesideReport(command: String) throws {
+    let found = try run(
+      """
+      project ann/work/app 'docker service create -d --name shop_web --replicas 2 nginx:alpine'; touch ann/report.pdf
+      grade ann --run '\(command)'; rows
+      """)
+    #expect(found == [#""ann",graded,3,4.5,3,0"#])
+  }
+
+  @Test("a zip file whose names cannot be read is not graded, and its row says what to do") func unreadableNames()
+    throws
+  {
+    let found = try run(
+      """
+      mkdir inner; cp windows-cp949.zip inner; touch inner/report.pdf
+      grade windows-cp949.zip inner; rows; grep -o 'the name [^,]*' grades/grades.csv
+      grade windows-cp949.zip --force --zip-encoding ascii; grep -o 'not in UTF-8 or ascii' grades/grades.csv
+      """)
+    let rows = ["windows-cp949", "inner"].map { "\"\($0)\",not graded,,4.5,," }
+    let reason = "the name ????/run.sh in the zip file is not in UTF-8. Give its encoding with --zip-encoding"
+    #expect(found == ["status 2"] + rows + [reason, reason] + ["status 2", "not in UTF-8 or ascii"])
+  }
+
+  @Test(
+    "a script that Windows has saved runs",
+    arguments: [
+      #"printf '\357\273\277'; cat"#, #"printf '\377\376'; iconv -t UTF-16LE"#, #"printf '# \260\372\r\n'; cat"#,
+    ])
+  func windowsScripts(encoder: String) throws {
+    let found = try run(
+      """
+      start='docker service create -d --name shop_web --replicas 2 nginx:alpine'
+      mkdir ann; printf '%s\\r\\n' "$start" | { \(encoder); } >ann/run.sh
+      grade ann; rows
+      """)
+    #expect(found == [#""ann",graded,3,4.5,3,0"#])
   }
 
   @Test("a check that passes in an empty lab neither hides a project nor chooses between two") func emptyLab() throws {
@@ -187,9 +228,8 @@ import Testing
   }
 
   @Test("a failure that the lab may have caused is undecided, and a mistyped command is not") func doubts() throws {
-    let found = try run("project maker 'make up'; project typo dokcer; grade maker windows-cp949.zip typo; rows")
-    let undecided = ["maker", "windows-cp949"].map { "\"\($0)\",not graded,,4.5,," }
-    #expect(found == ["status 2"] + undecided + [#""typo",graded,0,4.5,0,0"#])
+    let found = try run("project maker 'make up'; project typo dokcer; grade maker typo; rows")
+    #expect(found == ["status 2", #""maker",not graded,,4.5,,"#, #""typo",graded,0,4.5,0,0"#])
   }
 
   @Test("a grade names the models that it rests on, and a strict assignment gives no points for them") func models()

@@ -10,12 +10,12 @@ const largestFile = 4 << 20;
 
 export const fromBase64 = text => Uint8Array.from(atob(text), letter => letter.charCodeAt(0));
 
-// Returns null for a binary file. A UTF-8 byte order mark stays in the text, so that saving preserves it.
+// Returns null unless the file is UTF-8 text. A byte order mark stays in the text, so that saving preserves it.
 function decodeFile(bytes) {
-  const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.slice(0, 2).join()] ?? 'utf-8';
   try {
-    const text = new TextDecoder(encoding, { fatal: true, ignoreBOM: encoding === 'utf-8' }).decode(bytes);
-    return text.includes('\0') ? null : { text, isUTF16: encoding !== 'utf-8', usesCRLF: text.includes('\r\n') };
+    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    // A text area would turn a lone carriage return into a line feed.
+    return /\0|\r(?!\n)/.test(text) ? null : { text, usesCRLF: text.includes('\r\n') };
   } catch {
     return null;
   }
@@ -31,7 +31,7 @@ export class FileEditor {
   #status = el('p', { class: 'editor-status', role: 'status' });
   #picker = el('input', { type: 'file', multiple: '', hidden: '', onchange: () => this.#upload() });
   #folderPicker = el('input', { type: 'file', webkitdirectory: '', hidden: '', onchange: () => this.#uploadFolder() });
-  // The open file or folder: the server's response and, for a text file, its encoding and last saved contents.
+  // The open file or folder: the server's response and, for a text file, its line endings and last saved contents.
   #shown = {};
   #place;
   #ask;
@@ -75,8 +75,7 @@ export class FileEditor {
     this.render();
     this.focus();
     if (!bytes) this.#setStatus(t('To create a file, type its path and press Enter.'));
-    else if (!decoded) this.#setStatus(t('This file is not UTF-8 text, so it can only be downloaded.'));
-    else if (decoded.isUTF16) this.#setStatus(t('This file is UTF-16, and will be saved as UTF-8.'));
+    else if (!decoded) this.#setStatus(t('This is not plain UTF-8 text. To edit it, download it, save it as UTF-8 and upload it again.'));
     else this.#setStatus(t(answer.version ? 'Ctrl+S saves.' : 'New file. Ctrl+S saves.'));
   }
 
@@ -121,6 +120,7 @@ export class FileEditor {
 
   // Returns true if the file was written.
   async #save() {
+    if (this.#shown.saved === undefined) return;
     const [shown, text, bytes] = [this.#shown, this.#code.value, this.#encoded()];
     if (bytes.length > largestFile) return this.#setStatus(t('Not saved: the file is larger than the limit of 4 MiB.'), 'bad');
     const question = t('{path} has changed since you opened it. Replace it?', shown);

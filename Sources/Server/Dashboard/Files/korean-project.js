@@ -13,8 +13,8 @@ addKorean({
   '{path} already exists. Replace the files that have the same names?': '{path} 폴더가 이미 있습니다. 이름이 같은 파일을 바꿀까요?',
   'Uploaded to {path}. Files: {count}.': '{path}에 파일 {count}개를 업로드했습니다.',
   'Converted for Linux: {names}.': 'Linux 형식으로 변환했습니다: {names}.',
-  'Some names may be misread. Upload the folder instead of the zip file.':
-    '일부 이름이 깨졌을 수 있습니다. zip 파일 대신 폴더를 업로드하세요.',
+  'the name {unreadableName} is not in UTF-8. Unpack the zip file, and choose Upload a folder.':
+    '이름({unreadableName})이 UTF-8이 아닙니다. 압축을 푼 뒤 폴더 업로드를 선택하세요.',
   '{name} was not uploaded: {reason}': '{name} 업로드에 실패했습니다: {reason}',
   'Download my lab': '내 랩 다운로드',
   'The lab was not downloaded: {message}': '랩을 다운로드하지 못했습니다: {message}',

@@ -78,8 +78,8 @@ addKorean({
   'Not saved: the file is larger than the limit of 4 MiB.': '저장하지 못했습니다: 파일이 한도인 4 MiB보다 큽니다.',
   'This folder is empty.': '빈 폴더입니다.',
   'To create a file, type its path and press Enter.': '파일을 만들려면 경로를 입력하고 Enter를 누르세요.',
-  'This file is not UTF-8 text, so it can only be downloaded.': 'UTF-8 텍스트 파일이 아니므로 다운로드만 할 수 있습니다.',
-  'This file is UTF-16, and will be saved as UTF-8.': '이 파일은 UTF-16이며 UTF-8로 저장됩니다.',
+  'This is not plain UTF-8 text. To edit it, download it, save it as UTF-8 and upload it again.':
+    '일반 UTF-8 텍스트가 아닙니다. 편집하려면 다운로드해 UTF-8로 저장한 뒤 다시 업로드하세요.',
   'Discard your changes to {path}?': '{path}의 변경 내용을 버릴까요?',
   '{path} was left unchanged.': '{path} 파일을 바꾸지 않았습니다.',
   '{path} has changed since you opened it. Replace it?': '{path} 파일이 연 뒤에 바뀌었습니다. 덮어쓸까요?',

@@ -19,7 +19,7 @@ const ignoredProjectNames = new Set([
  * @property {string} [path]
  * @property {number} [count]
  * @property {string[]} [converted]
- * @property {boolean} [hasGuessedNames]
+ * @property {string} [unreadableName]
  * @typedef {(type: 'stage' | 'upload', fields: object) => Promise<UploadReply>} SendUpload
  * @typedef {{ text: string, hasFailed: boolean }} UploadOutcome
  */
@@ -48,7 +48,7 @@ export async function uploadFolder(chosen, send) {
 }
 
 /**
- * Uploads a zip file, which the lab unpacks. The browser's language tells it how Windows has written the names.
+ * Uploads a zip file, which the lab unpacks.
  * @param {File} file
  * @param {SendUpload} send
  * @returns {Promise<UploadOutcome>}
@@ -57,7 +57,7 @@ export async function uploadZipFile(file, send) {
   if (file.size > largestProject) {
     return failedUpload(file.name, t('it has more than 32 MiB. Upload the folder instead, which leaves out installed packages.'));
   }
-  return sendProject(file.name, send, file, { name: file.name.replace(/\.zip$/i, ''), size: file.size, language: navigator.language });
+  return sendProject(file.name, send, file, { name: file.name.replace(/\.zip$/i, ''), size: file.size });
 }
 
 /**
@@ -91,10 +91,12 @@ async function sendProject(name, send, content, fields) {
     }
     reply = await send('upload', { ...fields, replaces: true });
   }
+  if (reply.unreadableName) {
+    return failedUpload(name, t('the name {unreadableName} is not in UTF-8. Unpack the zip file, and choose Upload a folder.', reply));
+  }
   if (reply.error) return failedUpload(name, reply.error);
   const lines = [t('Uploaded to {path}. Files: {count}.', reply)];
   if (reply.converted?.length) lines.push(t('Converted for Linux: {names}.', { names: reply.converted.join(', ') }));
-  if (reply.hasGuessedNames) lines.push(t('Some names may be misread. Upload the folder instead of the zip file.'));
   return { text: lines.join(' '), hasFailed: false };
 }
 

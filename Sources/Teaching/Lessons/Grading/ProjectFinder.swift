@@ -44,12 +44,19 @@ struct ProjectFinder {
   private func markedFolders(of project: StudentProject) -> [String] {
     let paths: [String] = project.items.filter { !$0.isDirectory }.map(\.path)
     let all: Set<String> = Set(
-      markers.flatMap { marker in
-        paths.filter { $0.lowercased().hasSuffix("/" + marker.lowercased()) }.map {
-          String($0.dropLast(marker.count + 1))
-        }
-      })
+      markers.flatMap { marker in paths.compactMap { Self.folder(having: marker, along: $0) } })
     return all.filter { folder in !all.contains { folder.hasPrefix($0 + "/") } }.sorted()
+  }
+
+  /// Returns the outermost folder on a file's path that has the marker, in any letter case.
+  private static func folder(having marker: String, along path: String) -> String? {
+    let wanted: String = "/" + marker.lowercased()
+    for slash in path.indices where path[slash] == "/" {
+      let rest: String = path[slash...].lowercased()
+      let isMarked: Bool = marker.hasSuffix("/") ? rest.hasPrefix(wanted) : rest == wanted
+      if isMarked { return String(path[..<slash]) }
+    }
+    return nil
   }
 
   private mutating func findProjects(inFile bytes: [UInt8], at place: String) -> [Find] {

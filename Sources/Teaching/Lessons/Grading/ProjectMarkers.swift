@@ -4,6 +4,7 @@ import SimBase
 /// The files by which a project is known: those that the deploying command reads.
 struct ProjectMarkers {
   /// The relative paths of which a project has at least one. None if the command does not show what it reads.
+  /// That of a folder ends in a slash.
   let paths: [String]
 
   static let defaultScripts: [String] = ["run.sh", "deploy.sh"]
@@ -15,12 +16,18 @@ struct ProjectMarkers {
       return
     }
     let steps: [Step] = Self.steps(of: command)
-    let named: [String] = steps.flatMap { step in step.namedFiles.map { cleanPath(step.folder + $0) } }
+    var named: [String] = steps.flatMap { step in step.namedFiles.map { cleanPath(step.folder + $0) } }
+    if let last = steps.last, let source = last.copiedFolder, Self.isPlainPath(source) {
+      named.append(cleanPath(last.folder + source) + "/")
+    }
     let implied: [String] = steps.flatMap { step in step.impliedFiles.map { cleanPath(step.folder + $0) } }
     paths = named.isEmpty ? implied : named
   }
 
-  /// Returns the simple commands, up to a change into a folder that is unknown or outside the project.
+  private static func isPlainPath(_ word: String) -> Bool { word.wholeMatch(of: /[\w.][\w\/.-]*/) != nil }
+
+  /// Returns the simple commands, up to a change into a folder that is unknown or outside the project. They also end with
+  /// one that copies a folder's contents, since the files that are named after it may come from there.
   private static func steps(of command: String) -> [Step] {
     var steps: [Step] = []
     // The working folder of each open subshell.
@@ -34,9 +41,12 @@ struct ProjectMarkers {
       case "(": folders.append(folder)
       case ")": if folders.count > 1 { folders.removeLast() }
       case _ where !change.isEmpty:
-        guard change.count == 2, change[1].wholeMatch(of: /[\w.][\w\/.-]*/) != nil else { return steps }
+        guard change.count == 2, isPlainPath(change[1]) else { return steps }
         folders[folders.count - 1] = folder + change[1] + "/"
-      default: steps.append(Step(words: words, folder: folder))
+      default:
+        let step: Step = Step(words: words, folder: folder)
+        steps.append(step)
+        if step.copiedFolder != nil { return steps }
       }
     }
     return steps
@@ -55,6 +65,15 @@ struct ProjectMarkers {
       return words.filter { word in
         word.wholeMatch(of: /(\.\/)?\w[\w\/.-]*/) != nil && (word == script || word.contains(/\.[A-Za-z]+$/))
       }
+    }
+
+    /// The project's folder whose contents it copies or moves, such as `app` in `cp app/* .` or `cp -r app/. .`.
+    var copiedFolder: String? {
+      guard words.contains(where: ["cp", "mv", "rsync"].contains) else { return nil }
+      let outside: [String] = ["/", "~", "..", "$HOME"]
+      let sources: [String] = words.dropLast().filter { !outside.contains(where: $0.hasPrefix) }
+      let folders: [Substring] = sources.compactMap { $0.wholeMatch(of: /(.+)\/(?:\.|[^\/]*\*[^\/]*)/)?.1 }
+      return folders.first { $0 != "." }.map(String.init)
     }
 
     /// What Compose and a build read from the working folder, unless an option says otherwise.

@@ -54,6 +54,12 @@ enum Submission {
     if bytes.starts(with: SavedLabFile.signature) { return .savedLab(try SavedLab(bytes, from: "the saved lab")) }
     var project = StudentProject(byteLimit: StudentLimits.projectBytes)
     try project.addArchive(bytes, codePage: codePage)
+    if let name = project.unreadableName {
+      let encodings: String = codePage.map { "UTF-8 or \($0.name)" } ?? "UTF-8"
+      throw .refused(
+        "the name \(name) in the zip file is not in \(encodings). Give its encoding with --zip-encoding, such as CP949."
+      )
+    }
     return .project(project)
   }
 }

@@ -24,11 +24,6 @@ package final class SubmissionGrader {
   private var absenceText: String?
   /// The gaps that may have spoilt the deployment.
   private var deploymentGaps: [Gap] = []
-  private var hasDeploymentFailed: Bool = false
-  /// Whether the deploying command has created or changed a service, whatever its exit status.
-  private var hasDeployedService: Bool = false
-  /// All of the submitted files, if the project was taken from a folder or an archive among them.
-  private var enclosingProject: StudentProject?
 
   private static let deploymentLimit: Duration = .seconds(600)
   private static let keptOutputBytes: Int = 16 << 10
@@ -58,25 +53,19 @@ package final class SubmissionGrader {
     do {
       report("reading the submission", grade)
       let submission = try locateProject(in: Submission(at: path, codePage: codePage), codePage: codePage)
-      try runInNewLab(from: makeBackend) { runner in
-        switch submission {
-        case .project(let project):
-          try deploy(project, with: runner)
-          try checkProject(with: runner)
-        case .savedLab(let saved): try gradeSavedLab(saved, catalog: catalog, shellsOf: runner)
-        }
+      report("setting up the lab", grade)
+      let runner = LabRunner(assignment.document, file: assignment.id, on: try makeBackend(), options: options)
+      defer { runner.close() }
+      try runner.runSetup()
+      switch submission {
+      case .project(let project):
+        try deploy(project, with: runner)
+        waitForServices(with: runner)
+        try runChecks(with: runner)
+      case .savedLab(let saved): try gradeSavedLab(saved, catalog: catalog, shellsOf: runner)
       }
     } catch { grade.problems.append("The submission cannot be graded: \(error)") }
-    guard let enclosingProject, settings.command != nil, grade.points != grade.maxPoints else { return grade }
-    return findBetterGrade(atTopOf: enclosingProject, makeBackend: makeBackend) ?? grade
-  }
-
-  private func runInNewLab(from makeBackend: () throws -> any ClusterBackend, body: (LabRunner) throws -> Void) throws {
-    report("setting up the lab", grade)
-    let runner = LabRunner(assignment.document, file: assignment.id, on: try makeBackend(), options: options)
-    defer { runner.close() }
-    try runner.runSetup()
-    try body(runner)
+    return grade
   }
 
   // MARK: Projects
@@ -88,7 +77,6 @@ package final class SubmissionGrader {
     if markers.isEmpty { return .project(project) }
     var finder: ProjectFinder = ProjectFinder(markers: markers, codePage: codePage)
     let finds: [ProjectFinder.Find] = finder.findProjects(in: project)
-    if finds.contains(where: { !$0.place.isEmpty }) { enclosingProject = project }
     if finds.count > 1 {
       let places: String = finds.prefix(5).map { String($0.place.dropFirst()).printable }.joined(separator: " or ")
       throw .refused("the project could be \(places). Grade the one that counts by itself.")
@@ -108,28 +96,6 @@ package final class SubmissionGrader {
     return find.submission
   }
 
-  /// Grades again, with the command at the top of the submission, and returns that grade if it is to count.
-  ///
-  /// Where a command has to run is a guess: one such as `cp */* . && sh run.sh` fetches the project itself.
-  private func findBetterGrade(atTopOf project: StudentProject, makeBackend: () throws -> any ClusterBackend) -> Grade?
-  {
-    // If this process ends during the second attempt, the first grade stands.
-    let second = SubmissionGrader(assignment) { [report, grade] activity, _ in report(activity, grade) }
-    try? second.runInNewLab(from: makeBackend) { runner in
-      try second.deploy(project, with: runner)
-      // A check may pass because nothing was deployed, which must not outweigh a deployment that worked.
-      if second.hasDeploymentFailed, !hasDeploymentFailed { return }
-      try second.checkProject(with: runner)
-    }
-    guard let points = second.grade.points else { return nil }
-    if grade.status != .notGraded, hasDeployedService != second.hasDeployedService {
-      return second.hasDeployedService ? second.grade : nil
-    }
-    let gain: Int64 = points.hundredths - (grade.points?.hundredths ?? 0)
-    let worksOnlyAtTop: Bool = grade.status == .graded && hasDeploymentFailed && !second.hasDeploymentFailed
-    return gain > 0 || (gain == 0 && worksOnlyAtTop) ? second.grade : nil
-  }
-
   /// Windows and macOS ignore the case of a file's name, so the command has worked on the student's computer.
   private func matchLetterCase(of project: inout StudentProject) {
     if settings.command == nil || markers.contains(where: project.hasFile) { return }
@@ -143,37 +109,20 @@ package final class SubmissionGrader {
   private func deploy(_ found: StudentProject, with runner: LabRunner) throws(LabError) {
     var project: StudentProject = found
     matchLetterCase(of: &project)
-    grade.notes += project.convertedScripts.map { "\($0) was converted to UTF-8 with line feeds, which Linux needs." }
-    if project.hasGuessedNames {
-      grade.problems.append("Some names in the zip file are not in UTF-8, and may be misread: give --zip-encoding.")
-    }
+    grade.notes += project.convertedScripts.map { "\($0) was converted from Windows' format, which Linux cannot run." }
     let shell = runner.prompts.session(at: machine).makeSessionSharingFiles()
     defer { shell.close() }
     let folder = FileTree.absolutePath(settings.folder, from: shell.directory)
     try project.write(to: folder, in: shell.files)
     if let command = settings.command ?? Self.findScript(in: project) {
       _ = shell.runScript("cd " + folder.shellQuoted, timeout: Self.deploymentLimit)
-      let earlierSpecs: Set<String> = fetchServiceSpecs(from: runner.backend)
-      hasDeploymentFailed = !tryDeploy(with: command, in: shell)
-      hasDeployedService = !fetchServiceSpecs(from: runner.backend).isSubset(of: earlierSpecs)
-      if hasDeploymentFailed, project.hasGuessedNames { doubtsFailures = true }
       // The command may have made or fetched its files.
-      if !hasDeploymentFailed { absenceText = nil }
+      if tryDeploy(with: command, in: shell) { absenceText = nil }
     }
     if let absenceText {
       doubtsFailures = true
       grade.problems.append("Nothing of a project was run: \(absenceText).")
     }
-  }
-
-  /// Returns the specification of each service as JSON text; none if the project's machine cannot list the services.
-  private func fetchServiceSpecs(from backend: any ClusterBackend) -> Set<String> {
-    Set((backend.fetchJSON(path: "/services", at: machine).array ?? []).map { $0["Spec"].text })
-  }
-
-  private func checkProject(with runner: LabRunner) throws(LabError) {
-    waitForServices(with: runner)
-    try runChecks(with: runner)
   }
 
   private var commandWords: [String] {

@@ -13,27 +13,12 @@ package struct CodePage {
   private typealias Convert = @convention(c) (Int, Pointer, Pointer, Pointer, Pointer) -> Int
   private typealias Close = @convention(c) (Int) -> Int32
 
-  private let name: String
-
-  /// The OEM code pages of Windows, for the languages that do not use 437 or 850.
-  private static let languagesByName: KeyValuePairs<String, [String]> = [
-    "CP949": ["ko"], "CP932": ["ja"], "CP950": ["zh-tw", "zh-hk"], "CP936": ["zh"], "CP866": ["ru", "uk", "be", "bg"],
-    "CP852": ["cs", "hr", "hu", "pl", "ro", "sk", "sl"], "CP737": ["el"], "CP857": ["tr"], "CP862": ["he"],
-    "CP874": ["th"],
-  ]
+  let name: String
 
   /// Returns nil if this system does not know the encoding.
   package init?(named name: String) {
     self.name = name
     if name.isEmpty || decode(Array("a".utf8)) != "a" { return nil }
-  }
-
-  /// Chooses the code page for a browser's language, such as `ko-KR`.
-  init?(forLanguage tag: String) {
-    let prefix = tag.lowercased() + "-"
-    let entry = Self.languagesByName.first { $0.value.contains { prefix.hasPrefix($0 + "-") } }
-    guard let entry else { return nil }
-    self.init(named: entry.key)
   }
 
   /// Returns nil if the bytes are not valid in this encoding.

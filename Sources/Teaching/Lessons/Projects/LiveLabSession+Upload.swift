@@ -24,13 +24,18 @@ extension LiveLabSession {
 
   /// Puts a project into a folder of its own inside `parent`.
   ///
-  /// The request has a `name`, and either an archive's `bytes` and the browser's `language`, or `files` with a `path`
-  /// and `bytes` each. Unless it `replaces` files, an existing folder is a `conflict`. In place of `bytes`, a `size`
-  /// stands for the next so many of the staged bytes.
+  /// The request has a `name`, and either an archive's `bytes`, or `files` with a `path` and `bytes` each. Unless it
+  /// `replaces` files, an existing folder is a `conflict`. In place of `bytes`, a `size` stands for the next so many of
+  /// the staged bytes. A zip file with an `unreadableName` is refused.
   func uploadProject(into parent: String, at location: CommandLocation, request: JSON) -> JSON {
     if let lack = location.unknownNodeMessage(among: backend.nodeNames) { return ["error": .string(lack)] }
     do throws(LabError) {
       var project = try readProject(in: request)
+      if let name = project.unreadableName {
+        stagedUpload = []
+        return ["error": .string("the name \(name) is not in UTF-8."), "unreadableName": .string(name)]
+      }
+      if project.fileCount == 0 { throw .refused("it has no files.") }
       let name = project.enclosingFolder ?? request["name"].string ?? "project"
       while project.enclosingFolder == name { project.removeEnclosingFolder() }
       let folder = FileTree.absolutePath(name, from: parent)
@@ -43,7 +48,7 @@ extension LiveLabSession {
       if location == .laptop, let storeError { throw storeError }
       return [
         "path": .string(folder), "count": .int(Int64(project.fileCount)),
-        "converted": .stringArray(project.convertedScripts), "hasGuessedNames": .bool(project.hasGuessedNames),
+        "converted": .stringArray(project.convertedScripts),
       ]
     } catch {
       stagedUpload = []
@@ -78,9 +83,8 @@ extension LiveLabSession {
       }
       try project.add(items)
     } else {
-      try project.addArchive(bytes(of: request), codePage: CodePage(forLanguage: request["language"].string ?? ""))
+      try project.addArchive(bytes(of: request), codePage: nil)
     }
-    if project.fileCount == 0 { throw .refused("it has no files.") }
     return project
   }
 }

@@ -8,10 +8,10 @@ import SimBase
 struct StudentProject {
   /// The files, folders and links, whose paths begin with a slash.
   private(set) var items: [TarArchive.Item] = []
-  /// The scripts that were converted to UTF-8 with line feeds.
+  /// The scripts that were changed so that Linux can run them.
   private(set) var convertedScripts: [String] = []
-  /// Whether a name in a zip file was in an unknown code page.
-  private(set) var hasGuessedNames: Bool = false
+  /// The first name in a zip file that is in an unknown encoding, with `?` for all but ASCII. Such a project is not used.
+  private(set) var unreadableName: String?
   private let byteLimit: Int
   private var byteCount: Int = 0
 
@@ -94,19 +94,28 @@ struct StudentProject {
   private mutating func addMembers(of archive: ZipArchive) throws {
     let packages: [String] = Self.packageFolders(amongPaths: archive.members.map(\.path))
     for member in archive.members where !Self.isIgnored(member.path) && !member.path.isWithin(anyOf: packages) {
+      if member.isNameGuessed {
+        unreadableName = String(member.path.dropFirst().map { $0.isASCII ? $0 : "?" }).printable
+        return
+      }
       try requireRoom(forBytes: member.size, at: member.path)
       try add(archive.unpack(member))
-      if member.isNameGuessed { hasGuessedNames = true }
     }
   }
 
-  /// Returns a script in UTF-8 with line feeds, or nil if the file is no script.
+  /// Returns a script without a byte order mark and with line feeds, or nil if the file is no script.
   private static func scriptForLinux(_ bytes: [UInt8], at path: String) -> [UInt8]? {
-    let hasInterpreter = DecodedTextFile(Array(bytes.prefix(8))).text.hasPrefix("#!")
-    guard hasInterpreter || path.lowercased().hasSuffix(".sh") else { return nil }
-    let text = Array(DecodedTextFile(bytes).text.utf8)
+    // A script in a code page keeps its bytes, since a shell takes any.
+    let text: ArraySlice<UInt8> = (bytes.convertedFromMarkedUTF16 ?? bytes).trimmingPrefix([UInt8].utf8Mark)
+    guard text.starts(with: "#!".utf8) || path.lowercased().hasSuffix(".sh") else { return nil }
     // An installer may carry binary data after its commands.
-    return text.contains(0) ? bytes : text
+    if text.contains(0) { return bytes }
+    var script: [UInt8] = []
+    for byte in text {
+      while byte == UInt8(ascii: "\n"), script.last == UInt8(ascii: "\r") { script.removeLast() }
+      script.append(byte)
+    }
+    return script
   }
 
   // MARK: Placing
