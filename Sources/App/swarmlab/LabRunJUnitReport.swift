@@ -2,11 +2,15 @@ import ClusterControl
 import ExperimentReports
 import LabFiles
 import OSSupport
+import Scenarios
 import SimBase
 
 /// The results of lab files as JUnit XML: a suite for each file, and a test case for each command.
 struct LabRunJUnitReport {
   var runs: [LabRunReport] = []
+  /// The real time of each command, by the index of its run.
+  private var commandTimes: SortedMap<Int, [Duration]> = [:]
+  private var stopwatch: Stopwatch = Stopwatch()
 
   /// Empties the file, so that a run that ends early leaves no earlier result behind.
   static func prepareFile(at path: String) throws -> CommandOutputFile {
@@ -18,28 +22,31 @@ struct LabRunJUnitReport {
     return file
   }
 
-  var text: String {
-    let lines = [#"<?xml version="1.0" encoding="UTF-8"?>"#, "<testsuites>"] + runs.flatMap(suite) + ["</testsuites>"]
-    return lines.joined(separator: "\n") + "\n"
+  /// Records the time of a command of the file that is running. That of the first includes the start of its lab.
+  mutating func recordEndOfCommand() {
+    commandTimes[runs.count, default: []].append(stopwatch.elapsed)
+    stopwatch = Stopwatch()
   }
 
-  private func suite(of run: LabRunReport) -> [String] {
-    func testCase(_ name: String, _ content: String) -> String {
-      "    <testcase classname=\"\(run.file.markupEscaped)\" name=\"\(name.markupEscaped)\">\(content)</testcase>"
-    }
-    var cases = run.steps.filter { !$0.isSetup || $0.verdict != .passed }.map { step in
-      let content: String =
+  var text: String { JUnitReport(suites: runs.indices.map(suite)).xml }
+
+  private func suite(ofRunAt index: Int) -> JUnitReport.Suite {
+    let run = runs[index]
+    let times: [Duration] = commandTimes[index] ?? []
+    var cases: [JUnitReport.TestCase] = []
+    for (position, step) in run.steps.enumerated() where !step.isSetup || step.verdict != .passed {
+      let outcome: JUnitReport.Outcome =
         switch step.verdict {
-        case .passed: ""
-        case .failed: "<failure message=\"the output differs\">\(step.text.markupEscaped)</failure>"
-        case .skipped(let reason): "<skipped message=\"\(reason.markupEscaped)\"/>"
+        case .passed: .passed
+        case .failed: .failure("the output differs", details: step.text)
+        case .skipped(let reason): .skipped(reason)
         }
-      return testCase("line \(step.line): \(step.script.prefix { $0 != "\n" })", content)
+      let name = "line \(step.line): \(step.script.prefix { $0 != "\n" })"
+      cases.append(JUnitReport.TestCase(name: name, time: times.dropFirst(position).first ?? .zero, outcome: outcome))
     }
-    cases += run.summary.violations.map { testCase("invariants", "<error message=\"\("\($0)".markupEscaped)\"/>") }
-    let counts =
-      "tests=\"\(cases.count)\" failures=\"\(run.failed)\" errors=\"\(run.summary.violations.count)\" "
-      + "skipped=\"\(run.skips.count)\""
-    return ["  <testsuite name=\"\(run.title.markupEscaped)\" \(counts)>"] + cases + ["  </testsuite>"]
+    for violation in run.summary.violations {
+      cases.append(JUnitReport.TestCase(name: "invariants", time: .zero, outcome: .error("\(violation)")))
+    }
+    return JUnitReport.Suite(name: run.title, className: run.file, time: times.reduce(Duration.zero, +), cases: cases)
   }
 }

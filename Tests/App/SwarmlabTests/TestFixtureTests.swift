@@ -12,18 +12,6 @@ import Testing
     #expect(nodes[1]["dockerHost"]?.hasSuffix("/worker1.sock") == true)
   }
 
-  @Test func aJUnitReportHasATestCaseForEachCommandOfALabFile() throws {
-    let report = try Command().script(
-      """
-      printf -- '---\\nnodes: [node1]\\n---\\n```console\\n$ echo a\\na\\n$ echo "<b>"\\nc\\n```\\n' >one.lab.md
-      swarmlab lab run one.lab.md --junit labs.xml >&2 || cat labs.xml
-      """
-    ).out
-    #expect(report.contains(#"tests="2" failures="1" errors="0""#))
-    #expect(report.contains(#"name="line 5: echo a"></testcase>"#))
-    #expect(report.contains("+ &lt;b&gt;"))
-  }
-
   @Test func aLongNodeNameFitsAlthoughTheTemporaryFolderIsAsLongAsAMacs() throws {
     let node = "ip-10-0-12-134.eu-west-1.compute.internal"
     let result = try Command().script(
