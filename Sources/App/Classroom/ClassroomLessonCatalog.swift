@@ -11,9 +11,12 @@ package struct ClassroomLessonCatalog: Sendable {
   package typealias Reader = @Sendable (_ path: String) throws -> Lesson
   package typealias Planner = @Sendable (Lesson) throws -> LabConfiguration
 
+  private static let studentsCopyNotice: String =
+    "Until the file is corrected, the class uses the students' copy of it."
+
   /// The paths of the lessons that the teacher has named, in order.
   package private(set) var chosenPaths: [String] = []
-  /// Why lessons of `class add` could not be loaded.
+  /// Why lessons' files could not be loaded.
   package private(set) var warnings: [String] = []
   private(set) var lessons: [ClassroomLesson] = []
   private let folder: ClassroomFolder
@@ -28,9 +31,23 @@ package struct ClassroomLessonCatalog: Sendable {
     self.plan = plan
     for path in paths {
       fingerprints[path] = FileChangeFingerprint(path)?.description ?? ""
-      try load(path)
+      do { try load(path) } catch {
+        guard try tryOfferStudentsCopy(of: path) else { throw error }
+        warnings.append("\(error)\n" + Self.studentsCopyNotice)
+      }
     }
-    warnings = reloadChangedFiles()
+    warnings += reloadChangedFiles()
+  }
+
+  /// Offers a lesson as a student's lab has stored it, so that a file which is no longer valid stops no class.
+  private mutating func tryOfferStudentsCopy(of path: String) throws -> Bool {
+    guard !chosenPaths.contains(path),
+      let stored = folder.labs.labs.lazy.compactMap(Lesson.init(of:)).first(where: { $0.path == path })
+    else { return false }
+    try offer(stored)
+    chosenPaths.append(path)
+    sortLessons()
+    return true
   }
 
   /// Adds the built-in lessons whose names are still free. Parsing them takes time, so only the server does it.
@@ -55,9 +72,13 @@ package struct ClassroomLessonCatalog: Sendable {
     try offer(lesson)
     if !chosenPaths.contains(lesson.path) { chosenPaths.append(lesson.path) }
     if lesson.path.hasPrefix("/"), let translation = lesson.translation { try offer(translation) }
+    sortLessons()
+    return lesson
+  }
+
+  private mutating func sortLessons() {
     let order = chosenPaths
     lessons.sort { order.firstIndex(of: $0.lesson.path) ?? .max < order.firstIndex(of: $1.lesson.path) ?? .max }
-    return lesson
   }
 
   /// Loads the lessons that were added or edited since the last call. Returns a message for each that is invalid; its
@@ -69,7 +90,11 @@ package struct ClassroomLessonCatalog: Sendable {
     for path in paths {
       let fingerprint = FileChangeFingerprint(path)?.description ?? ""
       if fingerprints.updateValue(fingerprint, forKey: path) == fingerprint { continue }
-      do { try load(path) } catch { failures.append("A lesson of the class cannot be loaded: \(error)") }
+      do { try load(path) } catch {
+        let hasCopy: Bool = (try? tryOfferStudentsCopy(of: path)) == true
+        failures.append(
+          hasCopy ? "\(error)\n" + Self.studentsCopyNotice : "A lesson of the class cannot be loaded: \(error)")
+      }
     }
     return failures
   }

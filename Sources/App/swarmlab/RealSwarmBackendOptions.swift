@@ -25,7 +25,7 @@ struct RealSwarmBackendOptions: ParsableArguments {
     guard let backend else { return nil }
     do {
       return RealSwarmLabFileRunner(
-        try RealSwarmConfigFile(UserEditedFile(path: backend).readYAML(), path: backend), isConfirmed: yes)
+        try RealSwarmConfigFile(UserEditedFile(path: backend).readText(), path: backend), isConfirmed: yes)
     } catch let error as YAMLFileError {
       throw LabError.refused(error.description)
     }

@@ -63,9 +63,9 @@ struct SimulatedImageOptions: ParsableArguments {
 
   /// Reads a lock, and warns if the stack files from which it was made now name other images.
   private static func readImageLock(at path: String) throws(LabError) -> ImageLock {
-    let bytes = try Files.read(path, as: .text)
+    let text = try Files.readText(path)
     let lock: ImageLock
-    do { lock = try ImageLock(bytes: bytes) } catch { throw .refused("\(path) \(error.reason.printable)") }
+    do { lock = try ImageLock(text: text) } catch { throw .refused("\(path) \(error.reason.printable)") }
     let files = lock.stackFiles.map { Files.parentFolder(of: Files.absolutePath(path)) + "/" + $0 }
     guard files.allSatisfy(Files.isRegularFile), let stack = try? StackImages(files: files, reading: .ofThisMachine())
     else {
@@ -88,7 +88,7 @@ struct SimulatedImageOptions: ParsableArguments {
     }
     var files: [ImagePersonaFile] = []
     for path in paths {
-      files.append(ImagePersonaFile(name: path, text: try UserEditedFile(path: path).readYAML()))
+      files.append(ImagePersonaFile(name: path, text: try UserEditedFile(path: path).readText()))
     }
     return files
   }

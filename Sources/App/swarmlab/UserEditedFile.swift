@@ -12,24 +12,22 @@ import SimBase
 struct UserEditedFile {
   let path: String
 
-  /// Reads the text, whatever its encoding and line endings.
-  func read() throws -> DecodedTextFile { DecodedTextFile(try readBytes()) }
-
   func readBytes() throws -> [UInt8] {
     let builtIn = BuiltInLabs.builtInFileName(forMissingPath: path).map(BuiltInLabs.contents)
     return try builtIn ?? Files.read(path, as: .text)
   }
 
-  /// Reads the text of a YAML file, which must be in a Unicode encoding, as docker also requires.
-  func readYAML() throws -> String {
-    let saved = try read()
-    guard let line = saved.firstGuessedLine else { return saved.text }
-    let cause = saved.encoding.isUTF16 ? "broken UTF-16" : "not UTF-8, perhaps Latin-1"
-    throw LabError.refused("\(path):\(line): this line is \(cause); save the file as UTF-8.")
+  /// Reads the text, with LF as its line end.
+  func readText() throws -> String {
+    let bytes: [UInt8] = try readBytes()
+    do { return try String(fileContents: bytes).withUnixLineEnds } catch {
+      throw LabError.refused(error.message(inFile: path))
+    }
   }
 
-  /// Overwrites the content in place, so that the file keeps its mode, its owner and all links to it.
-  func overwriteInPlace(_ bytes: [UInt8]) throws {
+  /// Overwrites the content in place, so that the file keeps its encoding, its mode, its owner and all links to it.
+  func overwriteInPlace(with text: String) throws {
+    let bytes: [UInt8] = text.encoded(like: try readBytes())
     let file = open(path, O_WRONLY | O_CLOEXEC)
     if file < 0 { throw LabError.system(doing: "write", path, errno) }
     defer { close(file) }

@@ -21,13 +21,11 @@ package struct ConfinedFolder {
     do { return try Files.read(file) } catch { throw .unreadable }
   }
 
-  /// Reads a text file of at most 1 MiB, in any encoding that a lab file may have.
-  func readText(_ relativePath: String) throws(LessonFileError) -> DecodedTextFile {
+  /// Reads a text file of at most 1 MiB, with LF as its line end.
+  func readText(_ relativePath: String) throws(LessonFileError) -> String {
     let bytes = try read(relativePath, maximumMiB: 1)
     if bytes.hasMoreLines(than: PageLimits.lineCount) { throw .tooManyLines }
-    let file = DecodedTextFile(bytes)
-    if file.text.includes("\0") { throw .notText }
-    return file
+    do { return LabFileText(try String(fileContents: bytes)).text } catch { throw .notText }
   }
 
   /// Returns the absolute path of an existing file or folder inside this folder, with symbolic links resolved.
@@ -82,7 +80,7 @@ package enum LessonFileError: Error, Equatable, CustomStringConvertible {
     case .unreadable: "it cannot be read; check its permissions"
     case .tooLarge(let maximumMiB): "it is larger than \(maximumMiB) MiB"
     case .tooManyLines: "it has more than \(PageLimits.lineCount) lines"
-    case .notText: "it is not a text file"
+    case .notText: "it is not text in UTF-8"
     case .notAPicture: "it is not a PNG, JPEG, GIF, WebP or SVG file"
     }
   }

@@ -42,7 +42,7 @@ public struct LabDocument: Sendable, Equatable {
   /// The lab's commands, files, checks and solutions, in file order.
   public var items: [RunnableLabItem]
   /// The lab file's original text, for display and for rewriting.
-  public var source: DecodedTextFile
+  public var source: LabFileText
   /// The 1-based numbers of the lab file's prose lines. Front matter, commands, output, checks, notes, questions
   /// and hints are not prose.
   public var prose: [Int] = []
@@ -58,8 +58,6 @@ public struct LabDocument: Sendable, Equatable {
   var questionAndHintLines: [Int] = []
   /// The reader of the file's prose, questions and hints.
   package var markdownReader = MarkdownReader()
-  /// Probable mistakes that do not make the file invalid.
-  var warnings: [LabFileError] = []
 
   /// The exercise checks of the lab file, in file order.
   public var checks: [ExerciseCheck] { items.compactMap { if case .check(let check) = $0 { check } else { nil } } }

@@ -5,7 +5,7 @@ import SimBase
 /// Reads the lines of a check that are conditions, such as `web at full strength`.
 extension LabParser {
   func mayBeCondition(at index: Int) -> Bool {
-    let text: String = lines[index].trimmed()
+    let text: String = plainLines[index].trimmed()
     if text.isEmpty || text.hasPrefix("#") || text.hasPrefix("else:") { return false }
     return ShellPromptLine(text, knownPrompts: prompts) == nil
   }
@@ -30,11 +30,12 @@ extension LabParser {
   func conditionError(at index: Int) -> LabFileError {
     LabFileError(
       line: index + 1,
-      "'\(lines[index].trimmed())' is neither a command with a prompt nor a condition such as `web at full strength`")
+      "'\(plainLines[index].trimmed())' is neither a command with a prompt nor a condition such as `web at full strength`"
+    )
   }
 
   private func splitCondition(at index: Int) -> (words: String, limit: String) {
-    let text: String = lines[index].trimmed()
+    let text: String = plainLines[index].trimmed()
     guard let match = text.wholeMatch(of: /(?i)(.+) within (.+)/) else { return (text, "0s") }
     return (String(match.1), match.2.filter { $0 != " " })
   }

@@ -5,7 +5,7 @@ import SimBase
 
 /// Applies a lab file's settings: its front matter, or else the lines `nodes: 4` and `engine-version: 29`.
 extension LabParser {
-  private static let settingNames: [String] = [
+  static let settingNames: [String] = [
     "title", "nodes", "dockerd", "seed", "images", "personas", "prompts", "exercises", "engine-version", "causes",
     "containers", "real", "node-image", "points", "submission", "models", "controls",
   ]
@@ -14,35 +14,22 @@ extension LabParser {
   mutating func readFrontMatter() throws(LabFileError) -> Int {
     func isMark(_ line: String, _ mark: String) -> Bool { line.hasPrefix(mark) && line.trimmed() == mark }
     guard let first = lines.first, isMark(first, "---") else { return 0 }
-    var parser = self
-    do throws(LabFileError) {
-      guard let end = lines.dropFirst().firstIndex(where: { isMark($0, "---") || isMark($0, "...") }) else {
-        throw LabFileError(line: 1, "the front matter has no closing ---")
-      }
-      try parser.apply(FrontMatterSetting.readAll(in: lines[1..<end]))
-      self = parser
-      return end + 1
-    } catch {
-      if first == "---" { throw error }
-      // With blanks after the dashes, released files may begin with a horizontal rule.
-      document.warnings.append(LabFileError(line: error.line, "this is text, and not front matter: \(error.message)"))
-      return 0
+    guard let end = lines.dropFirst().firstIndex(where: { isMark($0, "---") || isMark($0, "...") }) else {
+      throw LabFileError(line: 1, "the front matter has no closing ---")
     }
+    try apply(FrontMatterSetting.readAll(in: lines[1..<end]))
+    return end + 1
   }
 
   /// Applies the line at an index if it is a setting. Only files without front matter have such lines.
   mutating func tryReadSettingLine(at index: Int) throws(LabFileError) -> Bool {
-    let line = lines[index]
-    guard line.hasPrefix("nodes:") || line.hasPrefix("engine-version:"),
-      let setting = FrontMatterSetting(line, line: index + 1)
-    else { return false }
-    if setting.key == "nodes" {
-      document.nodes = try Self.parseNodes(setting)
-      return true
-    }
-    do { try addEngineVersions(setting) } catch {
-      document.warnings.append(LabFileError(line: error.line, "this line is text, and no setting: \(error.message)"))
-      return false
+    guard lines[index].hasPrefix("nodes:") || lines[index].hasPrefix("engine-version:") else { return false }
+    for setting in try FrontMatterSetting.readAll(in: plainLines[index...index]) {
+      if setting.key == "nodes" {
+        document.nodes = try Self.parseNodes(setting)
+      } else {
+        try addEngineVersions(setting)
+      }
     }
     return true
   }
@@ -118,6 +105,8 @@ extension LabParser {
     case "points": try document.grading.readPoints(setting)
     case "submission": try document.grading.readSubmission(setting)
     case "personas": document.personas = value
+    case "prompts" where !value.isEmpty, "dockerd" where !value.isEmpty:
+      throw LabFileError(line: setting.line, "\(setting.key) needs lines of the form `  name: value`, not \(value)")
     case "prompts": prompts += setting.entries.map { ($0.key, $0.value == "laptop" ? .laptop : .node($0.value)) }
     default: break
     }
@@ -126,10 +115,9 @@ extension LabParser {
   private mutating func addEngineVersions(_ setting: FrontMatterSetting) throws(LabFileError) {
     for (names, text) in setting.entries.isEmpty ? [("*", setting.text)] : setting.entries {
       let nodes: NodeSelection? = names == "*" ? nil : NodeSelection(names)
-      let version: String = text.prefix { $0 != "#" }.trimmed()
       do throws(LabError) {
         document.engineVersions.append(
-          try MachineSetting(.engineVersion, value: version, nodes: nodes, origin: "engine-version"))
+          try MachineSetting(.engineVersion, value: text, nodes: nodes, origin: "engine-version"))
         try nodes?.validate(against: document.nodes.all.map(\.name), origin: "engine-version")
       } catch { throw LabFileError(line: setting.line, error.description) }
     }

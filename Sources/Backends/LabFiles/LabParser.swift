@@ -6,33 +6,26 @@ import SimBase
 ///
 /// Text outside code blocks is prose. The exceptions, in a lab without front matter, are the first heading, which
 /// gives the title, and the lines `nodes: 4` and `engine-version: 29`.
-/// Code blocks of other kinds (`yaml`, `text`) are prose too. So is an invalid `setup`, `predict`, `quiz` or `hint`
-/// block, with a warning, because files for the first release may use these words to label ordinary code blocks.
+/// Code blocks of other kinds (`yaml`, `text`) are prose too.
 struct LabParser {
   let lines: [String]
+  /// The same lines without `PastedSpaces`. Commands and conditions are read from these.
+  let plainLines: [String]
   var document: LabDocument
   var prompts: [(prefix: String, machine: CommandLocation)] = []
   private var at = 0
-  /// The blocks that are text because of what follows them: the reason, by the line of the opening fence.
-  private let textBlocks: [Int: String]
   private var questionNames: Set<String> = []
-  private var setupLines: [Int] = []
-  private var invalidBlockLines: [Int] = []
 
-  static func parse(_ text: DecodedTextFile) throws(LabFileError) -> LabDocument {
-    var parser = LabParser(text, textBlocks: [:])
-    try parser.parseDocument()
-    let textBlocks = parser.findTextBlocks()
-    if textBlocks.isEmpty { return parser.document }
-    parser = LabParser(text, textBlocks: textBlocks)
+  static func parse(_ text: LabFileText) throws(LabFileError) -> LabDocument {
+    var parser = LabParser(text)
     try parser.parseDocument()
     return parser.document
   }
 
-  private init(_ text: DecodedTextFile, textBlocks: [Int: String]) {
-    lines = text.lines.map { $0.text }
+  init(_ text: LabFileText) {
+    lines = text.lines
+    plainLines = lines.map(PastedSpaces.replaced)
     document = LabDocument(title: "", nodes: .bare([]), items: [], source: text)
-    self.textBlocks = textBlocks
   }
 
   private mutating func parseDocument() throws(LabFileError) {
@@ -63,22 +56,7 @@ struct LabParser {
     try document.grading.validate(in: document)
   }
 
-  /// Returns the blocks that only the whole file shows to be text, each with the reason.
-  private func findTextBlocks() -> [Int: String] {
-    let checkNames = Set(document.checks.map(\.name))
-    var reasons: [Int: String] = [:]
-    for hint in document.hints where !checkNames.contains(hint.exercise) {
-      reasons[hint.line] = "there is no check named \(hint.exercise)"
-    }
-    // A file whose other labelled blocks are all text was written before any of these labels had a meaning.
-    let hasLessonBlocks =
-      document.hints.count > reasons.count || document.questions.contains { CodeFence(lines[$0.line - 1]) != nil }
-    guard !hasLessonBlocks, let invalidLine = (invalidBlockLines + reasons.keys).min() else { return reasons }
-    for line in setupLines { reasons[line] = "a set-up runs only once the block at line \(invalidLine) is valid" }
-    return reasons
-  }
-
-  /// Verifies that check names are unique, and that every solution names an existing check.
+  /// Verifies that check names are unique, and that every solution and hint names an existing check.
   private func validateCheckNames() throws(LabFileError) {
     var names: Set<String> = []
     for check in document.checks {
@@ -93,6 +71,9 @@ struct LabParser {
         }
       case .command, .file, .check: break
       }
+    }
+    for hint in document.hints where !names.contains(hint.exercise) {
+      throw LabFileError(line: hint.line, "this hint is for a check named \(hint.exercise), and there is none")
     }
   }
 
@@ -115,12 +96,7 @@ struct LabParser {
     switch fence.kind {
     case "console": document.items += parseCommands(in: range).map(RunnableLabItem.command)
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))
-    case "setup", "predict", "quiz", "hint":
-      do { try readLessonBlock(fence, in: range) } catch {
-        document.prose += first + 1...at
-        let message = "this \(fence.kind) block will be shown as text: \(error.message)"
-        document.warnings.append(LabFileError(line: error.line, message))
-      }
+    case "setup", "predict", "quiz", "hint": try readLessonBlock(fence, in: range)
     case "file":
       document.prose += first + 1...at
       if fence.argument.isEmpty { throw LabFileError(line: first + 1, "a file block needs a path: ```file PATH") }
@@ -137,22 +113,17 @@ struct LabParser {
     }
   }
 
-  /// Reads a `setup`, `predict`, `quiz` or `hint` block. Throws the reason if it is only text.
+  /// Reads a `setup`, `predict`, `quiz` or `hint` block.
   private mutating func readLessonBlock(_ fence: CodeFence, in range: Range<Int>) throws(LabFileError) {
     let line = range.lowerBound
-    if let reason = textBlocks[line] { throw LabFileError(line: line, reason) }
-    if let missing = missingSyntax(of: fence, in: range) { throw LabFileError(line: line, "it needs \(missing)") }
-    do throws(LabFileError) {
-      switch fence.kind {
-      case "setup": return try readSetup(in: range, fence: fence, line: line)
-      case "hint": return try readHint(in: range, fence: fence, line: line)
-      default: try readQuestion(in: range, fence: fence, line: line)
-      }
-    } catch {
-      invalidBlockLines.append(line)
-      throw error
+    if let missing = missingSyntax(of: fence, in: range) {
+      throw LabFileError(line: line, "a \(fence.kind) block needs \(missing); an ordinary block begins with ```text")
     }
-    document.questionAndHintLines += range.map { $0 + 1 }
+    switch fence.kind {
+    case "setup": try readSetup(in: range, fence: fence, line: line)
+    case "hint": try readHint(in: range, fence: fence, line: line)
+    default: try readQuestion(in: range, fence: fence, line: line)
+    }
   }
 
   private mutating func readHint(in range: Range<Int>, fence: CodeFence, line: Int) throws(LabFileError) {
@@ -170,10 +141,11 @@ struct LabParser {
     if hasQuestion(named: name) { throw LabFileError(line: line, "there are two questions named \(name)") }
     let kind: LabQuestion.Kind = fence.kind == "quiz" ? .quiz : .prediction
     addQuestion(try LabQuestion(parsing: Array(lines[range]), kind: kind, name: name, line: line))
+    document.questionAndHintLines += range.map { $0 + 1 }
   }
 
   /// Returns what a `hint`, `quiz` or `setup` block lacks to be more than text.
-  private func missingSyntax(of fence: CodeFence, in range: Range<Int>) -> String? {
+  func missingSyntax(of fence: CodeFence, in range: Range<Int>) -> String? {
     switch fence.kind {
     case "hint" where fence.argument.isEmpty: "the name of its check, as in ```hint NAME"
     case "quiz" where lines[range].allSatisfy({ LabQuestion.Option(parsing: $0) == nil }):
@@ -195,7 +167,6 @@ struct LabParser {
     guard let first = commands.first, first.line - 1 <= firstText ?? .max else {
       throw LabFileError(line: line, "a setup block begins with a prompt and a command, such as `$ docker ps`")
     }
-    setupLines.append(line)
     for var command in commands {
       command.isSetup = true
       document.items.append(.command(command))
@@ -238,21 +209,29 @@ struct LabParser {
     return FileCodeBlock(line: line, machine: machine, path: path, text: contents.map { $0 + "\n" }.joined())
   }
 
+  private func prompt(at index: Int) -> ShellPromptLine? {
+    // Only an indentation of ordinary spaces marks a line as output.
+    let line: String = lines[index].hasPrefix(" ") ? plainLines[index] : String(plainLines[index].drop { $0 == " " })
+    return ShellPromptLine(line, knownPrompts: prompts)
+  }
+
   /// Parses the commands in a range of lines, each with the expected output that follows it.
   func parseCommands(in range: Range<Int>) -> [LabCommand] {
     var found: [LabCommand] = []
     var index = range.lowerBound
     while index < range.upperBound {
-      guard let prompt = ShellPromptLine(lines[index], knownPrompts: prompts) else {
+      guard let prompt = prompt(at: index) else {
         index += 1
         continue
       }
       let first = index
-      var rest = lines[index + 1..<range.upperBound]
+      // A here-document is the author's text, unless the command itself shows that all was pasted.
+      let keepsSpaces = prompt.command.includes("<<") && lines[index] == plainLines[index]
+      var rest = (keepsSpaces ? lines : plainLines)[index + 1..<range.upperBound]
       let script = ContinuedCommand.read(prompt.command, from: &rest, hasPrompts: true)
       index = rest.startIndex
       let output = index
-      while index < range.upperBound, ShellPromptLine(lines[index], knownPrompts: prompts) == nil { index += 1 }
+      while index < range.upperBound, self.prompt(at: index) == nil { index += 1 }
       let remark = ShellPromptLine.trailingComment(script)
       found.append(
         LabCommand(
@@ -266,16 +245,8 @@ struct LabParser {
 
 extension LabDocument {
   /// Parses a lab file's Markdown.
-  public init(_ text: DecodedTextFile) throws(LabFileError) { self = try LabParser.parse(text) }
-
-  private static let maximumLineCount: Int = 1_000_000
-
-  /// Decodes a lab file that a user has named, unless it has too many lines.
-  package static func decode(_ bytes: [UInt8]) throws(LabFileError) -> DecodedTextFile {
-    guard bytes.hasMoreLines(than: maximumLineCount) else { return DecodedTextFile(bytes) }
-    throw LabFileError(line: maximumLineCount + 1, "a lab file can have \(maximumLineCount) lines: split it")
-  }
+  public init(_ text: LabFileText) throws(LabFileError) { self = try LabParser.parse(text) }
 
   /// Parses a lab's Markdown from a string.
-  public init(_ text: String) throws(LabFileError) { try self.init(DecodedTextFile(Array(text.utf8))) }
+  public init(_ text: String) throws(LabFileError) { try self.init(LabFileText(text)) }
 }

@@ -27,7 +27,9 @@ package struct LabPicture: Sendable, Equatable {
     if bytes.starts(with: [0xFF, 0xD8, 0xFF]) { return "image/jpeg" }
     if bytes.starts(with: "GIF8".utf8) { return "image/gif" }
     if bytes.starts(with: "RIFF".utf8), bytes.dropFirst(8).starts(with: "WEBP".utf8) { return "image/webp" }
-    if path.lowercased().hasSuffix(".svg"), DecodedTextFile(bytes).text.includes("<svg") { return "image/svg+xml" }
+    if path.lowercased().hasSuffix(".svg"), bytes.filter({ $0 != 0 }).firstRange(of: Array("<svg".utf8)) != nil {
+      return "image/svg+xml"
+    }
     return nil
   }
 }

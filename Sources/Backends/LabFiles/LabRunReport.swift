@@ -128,16 +128,13 @@ extension LabDocument {
   /// Returns the lab file with its expected output replaced by the steps' actual output, for `lab bless`.
   ///
   /// A step that passed keeps its lines, which preserves `...` wildcards, ages and the author's IDs.
-  public func sourceReplacingExpectedOutput(with steps: [LabCommandResult]) throws(LabFileError) -> DecodedTextFile {
+  public func sourceReplacingExpectedOutput(with steps: [LabCommandResult]) -> LabFileText {
     var text = source
     let stepsByLine = Dictionary(steps.map { ($0.line, $0) }) { first, _ in first }
     for command in commands.reversed() {
       guard let step = stepsByLine[command.line], step.needsBlessing else { continue }
       let range = command.expectedLines.lowerBound - 1..<command.expectedLines.upperBound - 1
-      if !text.tryReplaceLines(range, with: RecordedOutput.lines(for: step.actual)) {
-        throw LabFileError(
-          line: command.line, "this prints a character that a file in Latin-1 cannot hold; save the lab as UTF-8")
-      }
+      text.replaceLines(range, with: RecordedOutput.lines(for: step.actual))
     }
     return text
   }

@@ -8,11 +8,10 @@ enum NondeterministicOutputNormalizer {
     sortingDNSAnswers(removingImagePulls(lines.filter { !noticeOfMissingBuildx.contains($0.trimmed()) }))
   }
 
-  /// What `docker build` prints only on a machine without buildx. The last line is that of swarmlab 1.3.
+  /// What `docker build` prints only on a machine without buildx.
   private static let noticeOfMissingBuildx: Set<String> = [
     "DEPRECATED: The legacy builder is deprecated and will be removed in a future release.",
     "Install the buildx component to build images with BuildKit:", "https://docs.docker.com/go/buildx/",
-    "swarmlab: the built-in docker has no buildx, so it uses the classic builder.",
   ]
 
   /// Removes each `Unable to find image 'alpine:latest' locally` line and the pull output that follows it.

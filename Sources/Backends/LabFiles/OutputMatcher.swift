@@ -1,5 +1,4 @@
 import SimBase
-import SimServers
 
 /// Matches a command's output against the expected output, treating randomly generated IDs as variables.
 ///
@@ -74,9 +73,7 @@ public struct OutputMatcher: Sendable {
       return true
     }
     self = saved
-    // Lab files that were recorded before 1.3 have the notices without this advice.
-    let advice: String = RealContainerAdvice.clause
-    return actual.hasSuffix(advice) && tryMatchLine(expected: expected, actual: String(actual.dropLast(advice.count)))
+    return false
   }
 
   private mutating func tryMatchSegments(

@@ -64,8 +64,10 @@ package struct DockerClientSettings: Sendable {
   func readFile(_ name: String) throws(EngineUnreachableError) -> JSON {
     let path = "\(folder)/\(name)"
     if Files.size(of: path) == 0 { return .null }
-    guard let bytes = try? Files.read(path), let json = try? JSON.parse(DecodedTextFile(bytes).text) else {
-      throw EngineUnreachableError(reason: "\(path) cannot be read as JSON; correct its content or its permissions")
+    let text: String
+    do { text = try Files.readText(path) } catch { throw EngineUnreachableError(reason: "\(error)") }
+    guard let json = try? JSON.parse(text) else {
+      throw EngineUnreachableError(reason: "\(path) cannot be read as JSON; correct its content")
     }
     return json
   }

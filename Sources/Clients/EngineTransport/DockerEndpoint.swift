@@ -19,7 +19,7 @@ package struct DockerEndpoint: Sendable, Equatable {
       guard let folder else { return DockerTLSCredentials(authority: "", certificate: "", privateKey: "") }
       var texts: [String] = []
       for path in ["ca", "cert", "key"].map({ "\(folder)/\($0).pem" }) {
-        do { texts.append(Files.exists(path) ? DecodedTextFile(try Files.read(path)).text : "") } catch {
+        do { texts.append(Files.exists(path) ? try Files.readText(path) : "") } catch {
           throw EngineUnreachableError(reason: "\(error)")
         }
       }

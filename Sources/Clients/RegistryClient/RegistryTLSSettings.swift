@@ -42,8 +42,8 @@ package struct RegistryTLSSettings {
     do throws(LabError) {
       var bundle: [UInt8] = []
       for path in [system].compactMap({ $0 }) + authorities {
-        let bytes = try Files.read(path, as: .text)
-        bundle += (path == system ? bytes : Array(DecodedTextFile(bytes).text.utf8)) + [0x0A]
+        bundle += try path == system ? Files.read(path, as: .text) : Array(Files.readText(path).utf8)
+        bundle.append(0x0A)
       }
       try Files.write(bundle, to: bundlePath, flushesToDisk: false)
     } catch { throw .unreachable("\(error)") }

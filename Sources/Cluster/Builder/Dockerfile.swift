@@ -32,13 +32,6 @@ public struct Dockerfile: Sendable {
   /// The buffer size of Docker's line scanner; a line must be shorter than this.
   private static let lineLimit = 65_536
 
-  /// Decodes a Dockerfile's bytes as text. A UTF-16 file is deliberately not converted, so that parsing fails as it
-  /// does on a real engine.
-  public static func decodeText(of bytes: [UInt8]) -> String {
-    let saved = DecodedTextFile(bytes)
-    return saved.encoding == .latin1 ? saved.text : String(decoding: bytes, as: UTF8.self)
-  }
-
   /// Parses a Dockerfile.
   public init(_ text: String) throws(DockerfileError) {
     if text.utf8.contains(0) {
@@ -73,7 +66,7 @@ public struct Dockerfile: Sendable {
     _ text: String, directives: inout DockerfileDirectives
   ) throws(DockerfileError) -> [TokenizedInstruction] {
     var found: [TokenizedInstruction] = []
-    var rest = DecodedTextFile.lines(of: text)[...]
+    var rest = text.textLines[...]
     let count = rest.count
     var isTooLong = false
     func readNextLine() -> String? {

@@ -48,22 +48,24 @@ public enum InputKind: Sendable {
       throw RefusalError(reason: "it is a captured swarm, which `up`, `experiment` and `plan` take with --from")
     }
     if size <= Self.smallSize { return }
-    if self == .text, Self.decodeStart(of: start).utf8.contains(0) {
+    if self == .text, !start.hasUTF16Mark, start.prefix(4_096).contains(0) {
       throw RefusalError(reason: "it is not a text file")
     }
     if size > byteLimit { throw tooLarge }
-    if self == .capture, Self.decodeStart(of: start).first(where: { !$0.isWhitespace }) != "{" {
+    if self == .capture, Self.visibleASCII(atStartOf: start).first != UInt8(ascii: "{") {
       throw RefusalError(reason: "it is not a captured swarm, which `swarmlab capture FILE` writes")
     }
   }
 
   /// Returns whether bytes begin as a capture does, whatever its format and even if the rest is damaged.
   public static func beginsLikeCapture(_ bytes: [UInt8]) -> Bool {
-    let start = DecodedTextFile(Array(bytes.prefix(200))).text
-    return start.filter { !$0.isWhitespace }.hasPrefix(#"{"kind":"swarmlab-capture""#)
+    visibleASCII(atStartOf: bytes).starts(with: #"{"kind":"swarmlab-capture""#.utf8)
   }
 
-  private static func decodeStart(of bytes: [UInt8]) -> String { DecodedTextFile(Array(bytes.prefix(4_096))).text }
+  /// Leaves out white space, a byte-order mark and the zeros of UTF-16.
+  private static func visibleASCII(atStartOf bytes: [UInt8]) -> [UInt8] {
+    bytes.prefix(4_096).filter { $0 > 0x20 && $0 < 0x7F }
+  }
 
   private var tooLarge: RefusalError { RefusalError(reason: "it is larger than the limit of \(byteLimit >> 20) MiB") }
 }

@@ -85,15 +85,17 @@ public struct PathPattern: Sendable {
 
 /// The rules of a `.dockerignore` file, which exclude paths from a build context.
 ///
-/// **Differs from Docker:** a UTF-16 file, as some Windows editors write, is honoured; Docker silently ignores it.
-///
 /// Source: moby/patternmatcher `ignorefile/ignorefile.go`, `patternmatcher.go` (`MatchesOrParentMatches`).
 public struct DockerIgnoreFile: Sendable {
   private var rules: [(pattern: PathPattern, isException: Bool)] = []
 
+  /// **Differs from Docker:** a build refuses a file in UTF-16, where Docker would send all that it was meant to exclude.
+  public static let utf16Refusal: String =
+    ".dockerignore is in UTF-16, which Docker does not read, so it would exclude nothing: save the file as UTF-8"
+
   /// Parses a `.dockerignore` file, with Unix or Windows line endings and an optional byte-order mark.
   public init(_ text: String) {
-    for line in DecodedTextFile.lines(of: text) {
+    for line in text.textLines {
       if line.first == "#" { continue }
       var rule = line.trimmed()
       let isException = rule.hasPrefix("!")

@@ -18,14 +18,13 @@ struct YAMLSourceReader {
 
   /// Decodes and validates YAML input in UTF-8, or in UTF-16 as Windows editors save it.
   init(_ raw: [UInt8]) throws(YAMLError) {
-    let saved = DecodedTextFile(raw)
-    if let line = saved.firstGuessedLine {
+    guard let converted = raw.convertedFromMarkedUTF16 else { throw YAMLError("incomplete UTF-16 character", line: 1) }
+    guard let decoded = String(validating: converted, as: UTF8.self) else {
       // go-yaml has a distinct message for each kind of encoding error.
-      if saved.encoding.isUTF16 { throw YAMLError("incomplete UTF-16 character", line: line) }
-      try YAMLSourceReader.validateCharacters(raw)
-      throw YAMLError("invalid length of a UTF-8 sequence", line: line)
+      try YAMLSourceReader.validateCharacters(converted)
+      throw YAMLError("invalid length of a UTF-8 sequence", line: 1)
     }
-    let text = Array(saved.text.utf8)
+    let text = Array(decoded.withUnixLineEnds.utf8)
     try YAMLSourceReader.validateCharacters(text)
     end = text.count
     bytes = text + [0, 0, 0, 0]

@@ -25,11 +25,11 @@ public struct ImageLock: Sendable, Equatable {
     self.images = images.sorted { $0.reference.familiar < $1.reference.familiar }
   }
 
-  public init(bytes: [UInt8]) throws(FormatError) {
-    if bytes.count > Self.byteLimit { throw Self.tooLarge }
+  public init(text: String) throws(FormatError) {
+    if text.utf8.count > Self.byteLimit { throw Self.tooLarge }
     let document: JSON
-    do { document = try JSON.parse(DecodedTextFile(bytes).text) } catch {
-      let hasConflict = MergeConflict.firstLine(in: DecodedTextFile(bytes).text) != nil
+    do { document = try JSON.parse(text) } catch {
+      let hasConflict = MergeConflict.firstLine(in: text) != nil
       throw Self.invalid(hasConflict ? MergeConflict.message : "it is not JSON (\(error.message))")
     }
     guard document.field("kind") == Self.kind, let format = document.field("format").int, format >= 1 else {
@@ -47,8 +47,7 @@ public struct ImageLock: Sendable, Equatable {
   }
 
   /// Returns whether a file is a lock of any format, or begins as one does and is damaged further on.
-  public static func isLock(_ bytes: [UInt8]) -> Bool {
-    let text = DecodedTextFile(bytes).text
+  public static func isLock(_ text: String) -> Bool {
     if let document = try? JSON.parse(text) { return document.field("kind") == kind }
     return text.prefix(200).filter { !$0.isWhitespace }.hasPrefix("{\"kind\":" + kind.text)
   }

@@ -58,7 +58,7 @@ extension ProgramEnvironment {
   /// Returns the values of each occurrence of a Redis setting: first in the configuration file, then on the command
   /// line.
   func redisSettingValues(_ name: String) -> [[String]] {
-    let file = commandWords.first { $0.hasSuffix(".conf") }.flatMap(read).map { DecodedTextFile($0).text } ?? ""
+    let file = commandWords.first { $0.hasSuffix(".conf") }.flatMap(read).map(String.init(configFile:)) ?? ""
     var lines = file.split(whereSeparator: \.isNewline).map {
       $0.split(whereSeparator: \.isWhitespace).map(String.init)
     }

@@ -32,7 +32,7 @@ package struct DockerfileImageSummary: Sendable {
   package init?(of service: StackService, reading input: ExperimentInputReader) {
     for (context, path) in Self.candidatePaths(of: service) {
       guard let bytes = input.readFile(path, atMost: Self.sizeLimit),
-        let file = try? Dockerfile(Dockerfile.decodeText(of: bytes))
+        let file = try? Dockerfile(String(configFile: bytes))
       else { continue }
       let stages = Self.stages(of: file, context: context, reading: input)
       let target = service.build?.target

@@ -1,6 +1,7 @@
 import Capture
 import EngineTypes
 import ImageCatalog
+import OSSupport
 import Personas
 import SimBase
 import Workloads
@@ -26,7 +27,9 @@ package struct ReadImages: Sendable {
         "cannot read \(path): it is missing, or no file of at most \(ImageLock.byteLimit >> 20) MiB. "
           + "`swarmlab images lock -c stack.yml` writes an image lock.")
     }
-    do { lock = (path, try ImageLock(bytes: bytes)) } catch { throw .badInput("\(path) \(error.reason)") }
+    let text: String
+    do { text = try String(fileContents: bytes) } catch { throw .badInput(error.message(inFile: path)) }
+    do { lock = (path, try ImageLock(text: text)) } catch { throw .badInput("\(path) \(error.reason)") }
   }
 
   private var all: [ImageFacts] { captured + (lock?.content.images ?? []) }

@@ -1,6 +1,7 @@
 import Capture
 import DockerCLI
 import EngineTypes
+import OSSupport
 import SimBase
 
 /// A record of the user's files and environment variables that an experiment has read. It is enough to repeat the
@@ -111,19 +112,18 @@ package final class ExperimentInputReader {
     do { return try CapturedSwarm(bytes: bytes, source: path) } catch { throw .badInput("\(error)") }
   }
 
-  /// Reads a YAML file as text, detecting its encoding. Throws if it is not Unicode.
+  /// Reads a YAML file as text. Throws if it is not Unicode.
   package func readUnicodeText(_ path: String) throws(ExperimentError) -> String {
-    let saved: DecodedTextFile
-    do { saved = DecodedTextFile(try readFile(path, as: .text)) } catch {
-      throw .badInput("cannot read \(path): \(error.reason).")
+    let bytes: [UInt8]
+    do { bytes = try readFile(path, as: .text) } catch { throw .badInput("cannot read \(path): \(error.reason).") }
+    let text: String
+    do { text = try String(fileContents: bytes).withUnixLineEnds } catch {
+      throw .badInput(error.message(inFile: path))
     }
-    if let line = saved.firstGuessedLine {
-      throw .badInput("\(path):\(line): this line is not Unicode; save the file as UTF-8.")
-    }
-    if let line = MergeConflict.firstLine(in: saved.text) {
+    if let line = MergeConflict.firstLine(in: text) {
       throw .badInput("\(path):\(line): \(MergeConflict.message).")
     }
-    return saved.text
+    return text
   }
 
   /// Returns the names of a folder's entries, or nil if the folder does not exist.

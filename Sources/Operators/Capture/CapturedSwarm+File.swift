@@ -21,9 +21,11 @@ extension CapturedSwarm {
   /// Parses and validates the content of a file. Errors call it `source`.
   public init(bytes: [UInt8], source: String) throws(LabError) {
     if bytes.count > Self.byteLimit { throw Self.tooLarge(source) }
+    let text: String
+    do { text = try String(fileContents: bytes) } catch { throw .refused(error.message(inFile: source)) }
     let document: JSON
-    do { document = try Self.parse(bytes) } catch {
-      let hasConflict = MergeConflict.firstLine(in: DecodedTextFile(bytes).text) != nil
+    do { document = try JSON.parse(text) } catch {
+      let hasConflict = MergeConflict.firstLine(in: text) != nil
       throw Self.invalid(source, because: hasConflict ? MergeConflict.message : error.message)
     }
     try self.init(document: document, source: source)
@@ -75,11 +77,6 @@ extension CapturedSwarm {
     let content = bytes
     if content.count > Self.byteLimit { throw Self.tooLarge("the swarm") }
     try Files.replaceUserFile(path, with: content)
-  }
-
-  private static func parse(_ bytes: [UInt8]) throws(JSONError) -> JSON {
-    // Decoding takes time, and only a file that an editor has saved needs it.
-    try bytes.starts(with: "{\n".utf8) ? JSON.parse(bytes) : JSON.parse(DecodedTextFile(bytes).text)
   }
 
   private static func tooLarge(_ source: String) -> LabError {

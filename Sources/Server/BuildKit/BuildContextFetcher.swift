@@ -52,7 +52,7 @@ final class BuildContextFetcher {
       return session.fail(
         BuildKitError("failed to read dockerfile: open \(request.filename): no such file or directory"))
     }
-    order.dockerfile = Dockerfile.decodeText(of: dockerfile)
+    order.dockerfile = String(configFile: dockerfile)
     order.isPartial = !wantsAll && request.upload == nil
     do throws(BuildKitError) {
       let graph = try BuildStageGraph(order)
@@ -93,6 +93,7 @@ final class BuildContextFetcher {
     session.fetchFolder(named: folder, including: [".dockerignore"]) { [self] files in
       let isContext = folder == BuildKitRequest.context
       let ignoreFile = (isContext ? ownIgnoreFile : nil) ?? files.fileContent(at: ".dockerignore") ?? []
+      if ignoreFile.contains(0) { return session.fail(BuildKitError(DockerIgnoreFile.utf16Refusal)) }
       if isContext { order.ignoreFileBytes = ignoreFile.count }
       session.fetchFolder(
         named: folder, including: isAll ? [] : paths, excluding: BuildContextFetcher.parseIgnorePatterns(in: ignoreFile)
@@ -107,7 +108,7 @@ final class BuildContextFetcher {
   /// Parses a `.dockerignore` into patterns. They are sent to the client, so that it never opens an ignored file, which
   /// may be unreadable.
   private static func parseIgnorePatterns(in file: [UInt8]) -> [String] {
-    DecodedTextFile(file).lines.map(\.text).filter { $0.first != "#" }.compactMap { line in
+    String(configFile: file).textLines.filter { $0.first != "#" }.compactMap { line in
       let sign = line.trimmed().hasPrefix("!") ? "!" : ""
       let pattern = normalizeRelativePath(line.trimmed().dropFirst(sign.count).trimmed())
       return pattern.isEmpty ? nil : sign + pattern

@@ -10,9 +10,10 @@ import Testing
     ask() { curl -s -m 300 --noproxy '*' "$@"; }
     field() { sed -nE "s/.*\\"$1\\":\\"([^\\"]*)\\".*/\\1/p"; }
     # Another test may take a port while this class is stopped.
-    start() {
+    start() { resume --lab small.lab.md "$@"; }
+    resume() {
       for _ in $(seq 20); do
-        swarmlab class up --json --lab small.lab.md --listen 127.0.0.1:$((20000 + RANDOM % 8000)) "$@" >links 2>said && return
+        swarmlab class up --json --listen 127.0.0.1:$((20000 + RANDOM % 8000)) "$@" >links 2>said && return
         grep -q 'cannot listen' said || return 1
       done
       return 1
@@ -50,6 +51,17 @@ import Testing
         rm $C/class.json.copy $L.results.copy; swarmlab class status --csv | cmp - before; grep -c passed before
         """)
     #expect(found == ["2", "samplejoin", "1"])
+  }
+
+  @Test("a class whose lesson file has become invalid goes on with the students' copy") func invalidLesson() throws {
+    let found = try lines(
+      of: """
+        start; enter Ada; work; stop
+        printf '```hint mistyped\\nLook.\\n```\\n' >>small.lab.md
+        resume
+        grep -oE "small.lab.md:6|students' copy" said; whose
+        """)
+    #expect(found == ["small.lab.md:6", "students' copy", "used"])
   }
 
   @Test("a class without its record file is rejected, and an outdated record gives no access to an earlier lab")

@@ -20,7 +20,7 @@ import Testing
   }
 
   @Test(
-    "bless keeps a lab's encoding, line ends, mode and link", arguments: [String.Encoding.utf8, .utf16, .isoLatin1])
+    "bless keeps a lab's encoding, line ends, mode and link", arguments: [String.Encoding.utf8, .utf16])
   func bless(encoding: String.Encoding) throws {
     func lab(_ output: String) -> String { "# Café\nnodes: 1\r\n```console\r\n$ echo Köln\r\n\(output)\r\n```" }
     let (file, link) = (try save(lab("Bonn"), as: "a.lab.md", encoding), command.home + "/link.lab.md")
@@ -30,6 +30,16 @@ import Testing
     #expect(FileManager.default.contents(atPath: file) == lab("Köln").data(using: encoding))
     #expect(try FileManager.default.attributesOfItem(atPath: file)[.posixPermissions] as? Int == 0o664)
     #expect(try FileManager.default.destinationOfSymbolicLink(atPath: link) == file)
+  }
+
+  @Test("a lab file in another encoding is refused by name, and bless leaves it alone") func latinLabFile() throws {
+    let text = "nodes: 1\n# Café\n```console\n$ echo one\ntwo\n```\n"
+    let file = try save(text, as: "a.lab.md", .isoLatin1)
+    for verb in ["run", "test", "bless", "import"] {
+      let refused = try command.run("lab", verb, file)
+      #expect(refused.code != 0 && refused.error.contains("a.lab.md") && refused.error.contains("UTF-8"), "\(verb)")
+    }
+    #expect(FileManager.default.contents(atPath: file) == text.data(using: .isoLatin1))
   }
 
   @Test("up reads UTF-16, and names the line that is in Latin-1") func up() throws {
@@ -64,11 +74,13 @@ import Testing
   @Test("a build has hidden files and links, and may take its Dockerfile from outside") func build() throws {
     try #require(try command.run("up", "--workers", "0").code == 0)
     for name in [".env", "secret"] { try save("x", as: "app/" + name) }
-    try save("secret\r\n.dockerignore\r\n", as: "app/.dockerignore", .utf16)
     try FileManager.default.createSymbolicLink(atPath: command.home + "/app/link", withDestinationPath: "nowhere")
     let file = try save("FROM alpine\r\nENV C=Köln\r\nCOPY . \\\r\n /app\r\n", as: "Outside", .isoLatin1)
+    try save("secret\r\n.dockerignore\r\n", as: "app/.dockerignore", .utf16)
+    #expect(try docker("build", "-f", file, command.home + "/app").error.contains("app/.dockerignore is in UTF-16"))
+    try save("\u{FEFF}secret\r\n.dockerignore\r\n", as: "app/.dockerignore")
     try docker("build", "-t", "app", "-f", file, command.home + "/app")
-    #expect(try docker("run", "app", "sh", "-c", "echo $C $(ls -A /app)").out == "Köln .env link\n")
+    #expect(try docker("run", "app", "sh", "-c", "echo $C $(ls -A /app)").out == "K\u{FFFD}ln .env link\n")
   }
 
   @Test("removing a context leaves nothing that breaks the user's real docker CLI") func contexts() throws {
@@ -80,6 +92,15 @@ import Testing
     for verb in ["use", "rm"] { #expect(try docker("context", verb, "foo").out == "foo\n") }
     #expect(try FileManager.default.contentsOfDirectory(atPath: command.home + "/docker/contexts/meta") == [])
     #expect(try String(contentsOfFile: settings, encoding: .utf8) == "{\n\t\"psFormat\": \"x\"\n}")
+  }
+
+  @Test("a config.json that docker cannot read is not overwritten") func unreadableSettings() throws {
+    try #require(try command.run("up", "--workers", "0").code == 0)
+    let text = #"{"psFormat":"x"}"#
+    let file = try save(text, as: "docker/config.json", .utf16)
+    try docker("context", "create", "foo")
+    #expect(try docker("context", "use", "foo").code != 0)
+    #expect(FileManager.default.contents(atPath: file) == text.data(using: .utf16))
   }
 
   @Test("check tells what is missing in a running lab until it is done") func check() throws {

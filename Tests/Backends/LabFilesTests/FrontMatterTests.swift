@@ -55,31 +55,37 @@ import Testing
     #expect(try parse("title: \(title)   # a comment").title == title)
   }
 
-  @Test(
-    "spellings of released files that are no YAML keep their meaning",
-    arguments: [
-      "nodes:{managers: 3, workers: 2}", "nodes: {managers:3,workers:2}", "nodes:\n  managers:3\n  workers:2",
-      "nodes:\n  managers: 3\n    workers: 2", "nodes: 1\nnodes: {managers: 3, workers: 2}",
-      "nodes: \"{managers: 3, workers: 2}\"", "title: a\n  nodes: {managers: 3, workers: 2}",
-    ])
-  func keepsReleasedSpellings(settings: String) throws {
-    #expect(try parse(settings).nodes == .formed(managers: 3, workers: 2))
+  @Test(arguments: [(#""Say \"hi\"" # why"#, #"Say "hi""#), (#""Say "hi" in C:\dir""#, #"Say "hi" in C:\dir"#)])
+  func outerQuotesAreNoPartOfATitle(value: String, title: String) throws {
+    #expect(try parse("title: " + value).title == title)
   }
 
-  @Test("a prompt needs no quotes", arguments: ["%", "#", "/ #", "[prod]$", ">>>", "vm>"])
+  @Test(
+    "settings that are not YAML are refused at their line",
+    arguments: [
+      "nodes:{managers: 3, workers: 2}", "nodes: {managers:3,workers:2}", "nodes:\n  managers:3\n  workers:2",
+      "nodes: \"{managers: 3, workers: 2}\"", "dockerd:\n  node1:--debug", "seed:1", "some prose",
+    ])
+  func refusesOtherSpellings(settings: String) {
+    let error = #expect(throws: LabFileError.self) { try parse(settings) }
+    #expect(error?.line == 2)
+  }
+
+  @Test("front matter may be empty", arguments: ["", "# nothing yet"]) func allowsNothing(settings: String) throws {
+    #expect(try parse(settings).title == "")
+  }
+
+  @Test("a prompt needs no quotes", arguments: ["%", "#", "/ #", "[prod]$", "me@vm:~$", ">>>", "vm>"])
   func readsUnquotedPrompt(prompt: String) throws {
     let lab = try LabDocument("---\nprompts:\n  \(prompt): node1\n---\n```console\n\(prompt) true\n```\n")
     #expect(lab.commands.map(\.machine) == [.node("node1")])
   }
 
-  @Test("blanks after the dashes mean nothing, unless what follows is no front matter") func allowsBlanks() throws {
+  @Test("blanks after the dashes mean nothing") func allowsBlanks() throws {
     #expect(try LabDocument("--- \nseed: 42\n---\t\n").seed == 42)
-    let ruled = try LabDocument("--- \n# Title\nnodes: 2\nSome text.\n")
-    #expect(ruled.nodes == .numberedNodes(2))
-    #expect(ruled.warnings.count == 1)
   }
 
-  @Test("prose that begins like a version setting stays prose") func keepsProse() throws {
-    #expect(try LabDocument("engine-version: whichever you have\n").warnings.map(\.line) == [1])
+  @Test("a mistyped version outside front matter is an error") func refusesUnknownVersion() {
+    #expect(throws: LabFileError.self) { try LabDocument("engine-version: whichever you have\n") }
   }
 }

@@ -166,7 +166,7 @@ import Testing
     let runner = LabRunner(document, file: "x", on: ScriptedBackend(nodes: []) { _, call in call.print("new\n") })
     let report = runner.runToEnd()
     #expect(
-      try document.sourceReplacingExpectedOutput(with: report.steps).text
+      document.sourceReplacingExpectedOutput(with: report.steps).text
         == "# T\n```console\n$ docker ps\nnew\n$ echo kept...\nkept...\n```\nend\n")
   }
 }

@@ -30,7 +30,7 @@ import Testing
   }
 
   @Test("a lab file of over a million lines is refused") func labFileLimit() {
-    #expect(throws: LabFileError.self) { try LabDocument.decode(Array(repeating: 0x0A, count: 1_000_001)) }
+    #expect(throws: LabFileError.self) { try LabFileText(bytes: Array(repeating: 0x0A, count: 1_000_001)) }
   }
 
   @Test(

@@ -53,7 +53,7 @@ import Testing
 
   private func bless(_ text: String) throws -> String {
     let runner = try makeRunner(text)
-    return try runner.document.sourceReplacingExpectedOutput(with: runner.runToEnd().steps).text
+    return runner.document.sourceReplacingExpectedOutput(with: runner.runToEnd().steps).text
   }
 
   private func test(_ text: String) throws -> LabTestResult {
@@ -74,39 +74,21 @@ import Testing
   }
 
   @Test(
-    "an invalid block stays text, and a warning gives the reason",
+    "an invalid block is an error, which gives the reason",
     arguments: [
       ("quiz\nWhy?\n- [x] a", "needs 2 to 26 options"), ("quiz\n- [x] a\n- [ ] b", "no question"),
       ("quiz\nWhy?\n- [ ] a\n- [ ] b", "no option is marked"), ("predict\nWhy?\n- [x] a\n- [x] b", "one right option"),
       ("quiz\nWhy?\n- [x] a\nHow?\n- [ ] b", "keep the options together"),
       ("predict a\nWhy?\n```\n```predict a\nHow?", "two questions named a"),
-      ("hint a\nLook.", "no check named a"),
+      ("hint a\nLook.", "a check named a, and there is none"),
+      ("hint\nInstall Docker.", "needs the name of its check"), ("quiz\nInstall Docker.", "needs options"),
+      ("setup\nInstall Docker.", "needs commands"),
       ("setup\ndocker ps\n$ true", "begins with a prompt"),
       ("console\n$ true\n```\n```setup\n$ true", "must come before"),
     ])
-  func invalidBlockIsText(block: String, reason: String) throws {
-    let document = try LabDocument("```\(block)\n```\n")
-    #expect(document.warnings.count == 1)
-    #expect(document.warnings.first?.message.includes(reason) == true)
-    #expect(document.prose.contains(block.split(separator: "\n").count + 1))
-  }
-
-  @Test("a set-up is text in a file whose other labelled blocks are all text, and runs in a lesson")
-  func setupOfFirstRelease() throws {
-    let old = "```setup\n$ brew install jq\n```\n```hint for Windows users\nUse PowerShell.\n```\n"
-    #expect(try LabDocument(old).commands.isEmpty)
-    #expect(try LabDocument(old).warnings.map(\.line) == [1, 4])
-    #expect(try LabDocument(old + "```predict\nWhy?\n```\n").commands.map(\.isSetup) == [true])
-  }
-
-  @Test(
-    "a block that only has the label of a lesson block stays text, with a warning",
-    arguments: ["hint", "quiz", "setup"])
-  func labelledText(kind: String) throws {
-    let document = try LabDocument("```\(kind)\nInstall Docker first.\n```\n")
-    #expect(document.prose.starts(with: [1, 2, 3]))
-    let warnings = MarkdownLinter(document, file: "a.lab.md") { _ in nil }.warnings
-    #expect(warnings.first?.hasPrefix("a.lab.md:1: warning: this \(kind) block will be shown as text") == true)
+  func invalidBlock(block: String, reason: String) {
+    let error = #expect(throws: LabFileError.self) { try LabDocument("```\(block)\n```\n") }
+    #expect(error?.message.includes(reason) == true)
   }
 
   @Test("the set-up runs, and is neither counted nor blessed") func setup() throws {

@@ -80,7 +80,7 @@ import Testing
     ] {
       #expect(result.hasNotice(notice), "\(notice)")
     }
-    #expect(ImportedLesson.recognizes(DecodedTextFile(Array(post.utf8))))
+    #expect(ImportedLesson.recognizes(LabFileText(post)))
   }
 
   @Test("a scenario keeps its hosts, scripts, assets, checks, tips and solutions") func scenario() throws {

@@ -14,7 +14,7 @@ import Testing
   }
 
   private func outline(of markdown: String) -> String {
-    outline(MarkdownReader(linksDefinedIn: DecodedTextFile.lines(of: markdown)).blocks(of: markdown).json)
+    outline(MarkdownReader(linksDefinedIn: markdown.textLines).blocks(of: markdown).json)
   }
 
   @Test(

@@ -29,7 +29,7 @@ import Testing
   }
 
   @Test func aLongPipeOfUTF16IsReadWhole() throws {
-    let chunk = try #require(TextEncoding.utf16(isBigEndian: false).encodeText(String(repeating: "a: b\n", count: 900)))
+    let chunk: [UInt8] = [0xFF, 0xFE] + String(repeating: "a: b\n", count: 900).utf8.flatMap { [$0, 0] }
     var chunks = Array(repeating: chunk, count: 20)
     #expect(try InputKind.text.read { chunks.popLast() }.count == 20 * chunk.count)
   }

@@ -25,9 +25,8 @@ import Testing
 
   @Test("an ignore file saved on Windows excludes the same files") func windows() {
     let text = "# no\nsecret\n*.log\n!b.log\n"
-    let wide = DecodedTextFile(text.utf8.reduce(into: [0xFF, 0xFE]) { $0 += [$1, 0] }).text
     for other in [
-      text, text.replacing("\n", with: "\r\n"), "\u{FEFF}" + text, "\u{FEFF}secret\r\n*.log\r\n!b.log", wide,
+      text, text.replacing("\n", with: "\r\n"), "\u{FEFF}" + text, "\u{FEFF}secret\r\n*.log\r\n!b.log",
     ] {
       let file = DockerIgnoreFile(other)
       #expect(file.excludes("secret") && file.excludes("a.log") && !file.excludes("b.log") && !file.excludes("no"))

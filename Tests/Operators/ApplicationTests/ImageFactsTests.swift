@@ -59,7 +59,7 @@ import Testing
   }
 
   @Test("an entry from a Dockerfile is stale once that declares something else") func findsEditedDockerfile() throws {
-    let lock = try ImageLock(bytes: Array(Self.lock.replacing("registry", with: "dockerfile").utf8))
+    let lock = try ImageLock(text: Self.lock.replacing("registry", with: "dockerfile"))
     func differences(volumes: String) throws -> [String] {
       var input = RecordedExperimentInput()
       input.files["/stack.yml"] = Array("services:\n  app: {image: example/app:1, build: .}".utf8)

@@ -1,6 +1,7 @@
 import EngineTypes
 import Foundation
 import ImageLocking
+import OSSupport
 import Personas
 import SimBase
 import Testing
@@ -14,7 +15,7 @@ import Workloads
     sample = try String(contentsOf: folder.appendingPathComponent("Fixtures/format-1.json"), encoding: .utf8)
   }
 
-  private func parse(_ text: String) throws -> ImageLock { try ImageLock(bytes: Array(text.utf8)) }
+  private func parse(_ text: String) throws -> ImageLock { try ImageLock(text: String(fileContents: Array(text.utf8))) }
 
   @Test("a lock of format 1 opens whole, also as Windows saves it") func opensFormat1() throws {
     let lock = try parse(sample)
@@ -28,12 +29,12 @@ import Workloads
     throws
   {
     let lock = try parse(sample)
-    let wide: [UInt8] = [0xFF, 0xFE] + sample.utf8.flatMap { [$0, 0] }
-    #expect(try ImageLock(bytes: wide) == lock)
+    let wide = try String(fileContents: [0xFF, 0xFE] + sample.utf8.flatMap { [$0, 0] })
+    #expect(try ImageLock(text: wide) == lock)
     #expect(try parse(sample.replacing("healthCheck", with: "Healthcheck")) == lock)
     #expect(ImageLock.isLock(wide))
-    #expect(ImageLock.isLock(Array(#"{"format": 1, "images": [], "kind": "swarmlab-image-lock"}"#.utf8)))
-    #expect(!ImageLock.isLock(Array(#"{"name": "package.json"}"#.utf8)))
+    #expect(ImageLock.isLock(#"{"format": 1, "images": [], "kind": "swarmlab-image-lock"}"#))
+    #expect(!ImageLock.isLock(#"{"name": "package.json"}"#))
   }
 
   @Test(

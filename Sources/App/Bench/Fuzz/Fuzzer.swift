@@ -139,7 +139,7 @@ struct Fuzzer {
 
   private func rejectionMessageForImageLock(_ text: String) throws -> String? {
     var catalog = try ImagePersonaCatalog([], isStrict: false)
-    catalog.imageFacts = try ImageLock(bytes: Array(text.utf8)).images
+    catalog.imageFacts = try ImageLock(text: text).images
     return try rejectionMessageForShopImage(in: catalog)
   }
 

@@ -23,7 +23,7 @@ struct AddClassroomLessonCommand: ParsableCommand {
     var catalog = try ClassroomLessonCatalog(folder, record)
     let lessons = try files.map { try catalog.load(LabFileLoader.readLesson($0).path) }
     try folder.storeAddedLessons(catalog.chosenPaths.filter { !record.lessonPaths.contains($0) })
-    for warning in catalog.warnings { CommandLineIO.writeError(warning + " (dropped from the class's list)") }
+    catalog.warnings.forEach(CommandLineIO.writeError)
     for lesson in lessons {
       CommandLineIO.printLine("\(group.title) now offers \(lesson.id): \(lesson.document.title)".printable)
     }

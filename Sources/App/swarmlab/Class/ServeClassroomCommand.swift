@@ -30,8 +30,8 @@ extension ClassroomServerProcess {
     let catalog = try ClassroomLessonCatalog(folder, record)
     let credentials = try record.tls.map {
       DockerTLSCredentials(
-        authority: "", certificate: try UserEditedFile(path: $0.certificate).read().text,
-        privateKey: try UserEditedFile(path: $0.key).read().text)
+        authority: "", certificate: try UserEditedFile(path: $0.certificate).readText(),
+        privateKey: try UserEditedFile(path: $0.key).readText())
     }
     self.init(folder, catalog: catalog, credentials: credentials)
   }

@@ -68,7 +68,7 @@ extension LabFilesCommand {
     private func readRecipes() throws -> [IncidentRecipe] {
       var all = Incident.builtInRecipes + (only.isEmpty ? [] : Incident.variantRecipes)
       for path in recipes {
-        let own = try IncidentRecipe.readAll(UserEditedFile(path: path).readYAML(), file: path)
+        let own = try IncidentRecipe.readAll(UserEditedFile(path: path).readText(), file: path)
         all = all.filter { !own.map(\.name).contains($0.name) } + own
       }
       for name in only where !all.contains(where: { [$0.name, $0.cause.rawValue].contains(name) }) {

@@ -42,6 +42,7 @@ struct LabFilesCommand: ParsableCommand {
       var skipped = false
       for file in options.files {
         let report = try options.makeRunner(forLabFile: file, realSwarm: real).runToEnd { step in
+          results.recordEndOfCommand()
           if verbose, !step.isSetup {
             CommandLineIO.printLine(([step.text] + step.actual.map { "  " + $0 }).joined(separator: "\n"))
           }
@@ -139,14 +140,9 @@ struct LabFilesCommand: ParsableCommand {
         try real?.cleanUpLastRun()
         try LabFileLoader.throwIfInterrupted()
         try report.requireSuccessfulSetup()
-        let blessed: DecodedTextFile
-        do throws(LabFileError) {
-          blessed = try runner.document.sourceReplacingExpectedOutput(with: report.steps)
-        } catch {
-          throw error.labError(inFile: file)
-        }
+        let blessed = runner.document.sourceReplacingExpectedOutput(with: report.steps)
         let count = report.steps.count(where: \.needsBlessing)
-        if count > 0 { try UserEditedFile(path: file).overwriteInPlace(blessed.bytes) }
+        if count > 0 { try UserEditedFile(path: file).overwriteInPlace(with: blessed.textWithOriginalLineEnds) }
         CommandLineIO.printLine("\(file): \(count) of \(report.steps.count { !$0.isSetup }) outputs rewritten")
         for step in report.skips { CommandLineIO.printLine(step.text) }
         skipped = skipped || !report.skips.isEmpty
@@ -242,8 +238,8 @@ enum LabFileLoader {
       "It looks like a lesson in another format: `\(CommandLineIO.program) lab import \(file)` converts it."
     if Files.exists(file + "/index.json") { throw LabError.refused("\(file) is a folder.\n\(importAdvice)") }
     let bytes = try UserEditedFile(path: file).readBytes()
-    let text: DecodedTextFile
-    do throws(LabFileError) { text = try LabDocument.decode(bytes) } catch { throw error.labError(inFile: file) }
+    let text: LabFileText
+    do throws(LabFileError) { text = try LabFileText(bytes: bytes) } catch { throw error.labError(inFile: file) }
     var advice: String { ImportedLesson.recognizes(text) ? "\n" + importAdvice : "" }
     let document: LabDocument
     do throws(LabFileError) {

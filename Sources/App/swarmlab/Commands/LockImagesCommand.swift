@@ -54,7 +54,8 @@ struct LockImagesCommand: ParsableCommand {
   var context: String?
   @Option(
     help: ArgumentHelp(
-      "Accept any certificate, or none, from this registry. Can be repeated.", valueName: "host[:port]"))
+      "Accept any certificate, or none, from this registry, or from those in a network such as 10.0.0.0/8. Can be "
+        + "repeated.", valueName: "host[:port]"))
   var insecureRegistry: [String] = []
   @Option(help: ArgumentHelp("How long a registry may take for one image.", valueName: "duration"))
   var timeout: String = "60s"
@@ -164,12 +165,12 @@ struct LockImagesCommand: ParsableCommand {
 
   private func readEarlierLock() throws -> ImageLock? {
     guard Files.exists(output) else { return nil }
-    let bytes = Files.isRegularFile(output) ? (try? Files.read(output, as: .text)) : nil
-    if bytes?.isEmpty == true { return nil }
-    guard let bytes, ImageLock.isLock(bytes) else {
+    let text = Files.isRegularFile(output) ? (try? Files.readText(output)) : nil
+    if text?.isEmpty == true { return nil }
+    guard let text, ImageLock.isLock(text) else {
       throw LabError.refused("\(output) exists and is not an image lock, so it is left as it is. Name another file.")
     }
-    do { return try ImageLock(bytes: bytes) } catch {
+    do { return try ImageLock(text: text) } catch {
       if error.isOfLaterFormat { throw LabError.refused("\(output) \(error.reason)") }
       // A damaged lock, such as one with a merge conflict, is what this command repairs.
       return nil

@@ -83,6 +83,6 @@ struct ComposeEntryScript {
 
   private static func readText(_ path: String) -> String? {
     guard Files.isRegularFile(path), let bytes = try? Files.readOrRefuse(path, as: .text).get() else { return nil }
-    return DecodedTextFile(bytes).text.replacing("\r\n", with: "\n")
+    return String(configFile: bytes)
   }
 }

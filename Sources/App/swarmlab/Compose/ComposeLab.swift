@@ -24,7 +24,7 @@ struct ComposeLab {
   init(at path: String) throws {
     self.path = path
     // The path may name the built-in file. Text that is not Unicode is rejected here, with its line number.
-    text = Array(try UserEditedFile(path: path).readYAML().utf8)
+    text = Array(try UserEditedFile(path: path).readText().utf8)
     let host = CurrentProcessCLIHost(variables: [:])
     host.substitutes[host.absolutePath(path)] = text
     do { document = try ComposeCommandLine.loadDocument(path, project: "lab", in: host) } catch {

@@ -36,7 +36,7 @@ extension ImportedLesson {
     if tutorial != nil, draft.commands.allSatisfy(\.isSetup) { return nil }
     let report = try makeRunner(draft).runToEnd()
     try report.requireSuccessfulSetup()
-    var text = try draft.sourceReplacingExpectedOutput(with: markingUnshownErrors(in: report.steps))
+    var text = draft.sourceReplacingExpectedOutput(with: markingUnshownErrors(in: report.steps))
     if !draft.checks.isEmpty { text = try testExercises(of: LabDocument(text), file: file, makeBackend: makeBackend) }
     if notices.isEmpty { return text.text }
     let note = CodeFence.enclose(["Not carried over as it was:"] + notices.map { "- " + $0 }, info: "note")
@@ -101,13 +101,13 @@ extension ImportedLesson {
 
   /// Runs `lab test`, which unlike `lab run` solves the exercises. Output that depends on that becomes a wildcard.
   private mutating func testExercises(of document: LabDocument, file: String, makeBackend: BackendFactory) throws
-    -> DecodedTextFile
+    -> LabFileText
   {
     let result = try LabTestResult.testLab(document, file: file, seeds: [Self.seed]) { try makeBackend(document, $0) }
     if !result.problems.isEmpty { addNotice("some checks need work, which `lab test` describes", at: file) }
     var differing = result.transcript.failures
     for index in differing.indices { differing[index].actual = ["..."] }
-    return try document.sourceReplacingExpectedOutput(with: differing)
+    return document.sourceReplacingExpectedOutput(with: differing)
   }
 }
 

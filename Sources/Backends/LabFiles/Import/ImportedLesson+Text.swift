@@ -6,7 +6,7 @@ extension ImportedLesson {
   var frontMatter: String {
     let names = (1...nodeCount).map(nodeName).joined(separator: ", ")
     let hasChecks = commands.contains { if case .check = $0.role { !$0.isLeftOut } else { false } }
-    let settings = ["title: \"\(titleLine)\"", "nodes: [\(names)]", "seed: \(Self.seed)"]
+    let settings = ["title: " + titleLine.goQuoted, "nodes: [\(names)]", "seed: \(Self.seed)"]
     return (["---"] + settings + (hasChecks ? ["exercises: guided"] : []) + ["---"]).joined(separator: "\n")
   }
 
@@ -22,7 +22,7 @@ extension ImportedLesson {
       switch block {
       case .markdown(let text): parts.append(text)
       case .hint(let text, let exercise):
-        parts.append(CodeFence.enclose(DecodedTextFile.lines(of: text), info: "hint \(exercise)"))
+        parts.append(CodeFence.enclose(text.textLines, info: "hint \(exercise)"))
       case .command(let first) where first.role == .visible:
         var group = [first]
         while case .command(let next) = rest.first, next.role == .visible {
@@ -55,7 +55,7 @@ extension ImportedLesson {
     while let first = rest.first {
       let run = rest.prefix { $0.isLeftOut == first.isLeftOut }
       rest.removeFirst(run.count)
-      let lines = run.flatMap { first.isLeftOut ? DecodedTextFile.lines(of: $0.script) : promptLines(of: $0) }
+      let lines = run.flatMap { first.isLeftOut ? $0.script.textLines : promptLines(of: $0) }
       texts.append(CodeFence.enclose(lines, info: first.isLeftOut ? "text" : "console"))
     }
     return texts
@@ -64,7 +64,7 @@ extension ImportedLesson {
   private func promptLines(of command: ImportedCommand) -> [String] {
     let prompt = command.isOnLaptop ? "$ " : "[root@\(nodeName(command.node)) ~]# "
     // The parser removes one continuation prompt, so a line that looks like one needs another.
-    let lines = DecodedTextFile.lines(of: prompt + command.script).map {
+    let lines = (prompt + command.script).textLines.map {
       ShellPromptLine.removingContinuationPrompt($0) == $0 ? $0 : "> " + $0
     }
     let removal = command.removal.map { [prompt + $0] } ?? []

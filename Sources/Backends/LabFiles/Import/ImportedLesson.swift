@@ -78,8 +78,8 @@ package struct ImportedLesson {
   }
 
   /// Returns whether a text has the marks of a format that `lab import` reads.
-  package static func recognizes(_ text: DecodedTextFile) -> Bool {
-    let lines = text.lines.prefix(PageLimits.proseLineCount).map { $0.text.trimmed() }
+  package static func recognizes(_ text: LabFileText) -> Bool {
+    let lines = text.lines.prefix(PageLimits.proseLineCount).map { $0.trimmed() }
     if lines.first?.hasPrefix("{") == true { return text.text.includes("\"details\"") }
     if lines.first == "---", lines.contains(where: { $0.hasPrefix("layout:") }) { return true }
     let kinds = lines.compactMap { CodeFence($0)?.kind }

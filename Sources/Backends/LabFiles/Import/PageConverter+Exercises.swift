@@ -63,7 +63,7 @@ extension PageConverter {
   private static func plainMarkdown(of block: ImportedLesson.Block) -> String {
     switch block {
     case .markdown(let text), .hint(let text, _): text
-    case .command(let command): CodeFence.enclose(DecodedTextFile.lines(of: command.script), info: "text")
+    case .command(let command): CodeFence.enclose(command.script.textLines, info: "text")
     }
   }
 

@@ -27,10 +27,10 @@ extension PageConverter {
       hasProse = hasProse || (element.kind != .tag("br") && !converted.trimmed().isEmpty)
     }
     // Backticks that are left at the beginning of a line would open a block in the lab file.
-    let lines = DecodedTextFile.lines(of: text).map { $0.hasPrefix("```") ? " " + $0 : $0 }
+    let lines = text.textLines.map { $0.hasPrefix("```") ? " " + $0 : $0 }
     if hasProse { lesson.blocks.append(.markdown(lines.joinedWithoutOuterBlankLines)) }
     for command in commands {
-      addCommands(DecodedTextFile.lines(of: command.code), node: command.node, firstLine: command.line)
+      addCommands(command.code.textLines, node: command.node, firstLine: command.line)
     }
   }
 

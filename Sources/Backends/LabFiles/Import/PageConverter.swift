@@ -167,8 +167,7 @@ struct PageConverter {
     let element = takeText(through: "</pre>")
     let tag = String(element.prefix { $0 != ">" })
     let code = String(element.dropFirst(tag.count + 1).drop { $0 == "\n" })
-    let lines = DecodedTextFile.lines(
-      of: HTMLText.decode(code.replacing("<code>", with: "").replacing("</code>", with: "")))
+    let lines = HTMLText.decode(code.replacing("<code>", with: "").replacing("</code>", with: "")).textLines
     let target = HTMLText.attribute("data-target", in: tag) ?? "replace"
     guard let path = HTMLText.attribute("data-filename", in: tag) else {
       guard target == "clipboard", ShellSnippet.looksLikeCommands(lines) else { return addCodeAsText(lines) }

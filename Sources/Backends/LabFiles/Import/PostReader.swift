@@ -16,7 +16,8 @@ struct PostReader {
     let isInSite = parent.hasSuffix("/_posts")
     folder = ConfinedFolder(path: isInSite ? Files.parentFolder(of: parent) : parent)
     relativePath = isInSite ? "_posts/" + name : name
-    do { lines = try folder.readText(relativePath).lines.map(\.text) } catch {
+    do { lines = try folder.readText(relativePath).textLines } catch {
+      if error == .notText { throw .refused("cannot import \(path): \(error). Name a Markdown file, saved as UTF-8.") }
       throw .refused("cannot import \(path): \(error). Name a Markdown file, or a scenario's folder.")
     }
   }

@@ -20,7 +20,7 @@ struct ScenarioReader {
     indexName = isFolder ? "index.json" : String(path.split(separator: "/").last ?? "")
     let file = isFolder ? path + "/" + indexName : path
     let text: String
-    do { text = try folder.readText(indexName).text } catch {
+    do { text = try folder.readText(indexName) } catch {
       throw .refused("cannot import \(file): \(error). Name the folder of one scenario, or a Markdown file.")
     }
     do { index = try JSON.parse(text) } catch {
@@ -50,7 +50,7 @@ struct ScenarioReader {
       Self.keys(of: index, except: ["title", "description", "details", "backend"])
       + Self.keys(of: details, except: ["intro", "steps", "finish", "assets"])
     lesson.addNotice(unusedSettings: unused, at: indexName)
-    let description = DecodedTextFile.lines(of: index["description"].string ?? "")
+    let description = (index["description"].string ?? "").textLines
     PageConverter.convert(PageConverter.Page(path: indexName, folder: folder, lines: description[...]), into: &lesson)
     readAssets(into: &lesson)
     readStep(details["intro"], name: "intro", defaultTitle: nil, into: &lesson)
@@ -76,7 +76,7 @@ struct ScenarioReader {
     let verifyScript = readText(at: verifyPath, for: &lesson)
     if let path = step["text"].string, let text = readText(at: path, for: &lesson) {
       let page = PageConverter.Page(
-        path: path, folder: folder, lines: DecodedTextFile.lines(of: text)[...], topHeadingLevel: 3,
+        path: path, folder: folder, lines: text.textLines[...], topHeadingLevel: 3,
         exercise: verifyScript == nil ? nil : name, terminalsAreHosts: hasTwoHosts)
       if let excess = PageLimits.excess(in: page.lines) { lesson.excess = "a page, \(path), with \(excess)".printable }
       PageConverter.convert(page, into: &lesson)
@@ -88,7 +88,7 @@ struct ScenarioReader {
   private func readScript(at path: String, isBackground: Bool, into lesson: inout ImportedLesson) {
     guard let text = readText(at: path, for: &lesson) else { return }
     // Options such as `set -e` would stay in effect in the student's shell.
-    var commands = ShellSnippet.commands(in: DecodedTextFile.lines(of: text))
+    var commands = ShellSnippet.commands(in: text.textLines)
       .filter { !$0.script.hasPrefix("set -") && !$0.script.hasPrefix("exec ") }
     if isBackground, commands.contains(where: { $0.script.includes("cd ") }) {
       commands = [(0, "previous_directory=$PWD")] + commands + [(0, "cd \"$previous_directory\"")]
@@ -118,7 +118,7 @@ struct ScenarioReader {
   /// Reads a file of the scenario. Returns nil for an empty path, and with a notice if the file cannot be read.
   func readText(at path: String, for lesson: inout ImportedLesson) -> String? {
     if path.isEmpty { return nil }
-    do { return try folder.readText(path).text } catch {
+    do { return try folder.readText(path) } catch {
       lesson.addNotice("\(path) is left out: \(error)", at: indexName)
       return nil
     }

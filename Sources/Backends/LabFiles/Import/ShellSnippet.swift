@@ -53,7 +53,7 @@ enum ShellSnippet {
     let preparation = [".", "/root"].contains(folder) ? "" : "mkdir -p \(quoted(folder)) && "
     let redirection = (appends ? ">> " : "> ") + quoted(path)
     guard text.hasSuffix("\n") else { return "\(preparation)printf %s \(text.shellQuoted) \(redirection)" }
-    let lines = Set(DecodedTextFile.lines(of: text))
+    let lines = Set(text.textLines)
     var delimiter = "EOF"
     while lines.contains(delimiter) { delimiter += "_" }
     return "\(preparation)cat \(redirection) <<'\(delimiter)'\n\(text)\(delimiter)"

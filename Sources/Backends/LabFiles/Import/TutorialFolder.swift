@@ -18,7 +18,7 @@ struct TutorialFolder {
   init(_ folder: ConfinedFolder) {
     self.folder = folder
     pathComponents = (ConfinedFolder.realPath(folder.path) ?? "").split(separator: "/").map(String.init)
-    let rules = (try? folder.readText(".gitignore"))?.lines.map { $0.text.trimmed() } ?? []
+    let rules = (try? folder.readText(".gitignore"))?.textLines.map { $0.trimmed() } ?? []
     // Git's rules apply at every depth, unless they begin with a slash.
     let anchored = rules.map { $0.isEmpty || $0.contains(/^[#!\/]/) ? $0 : "**/" + $0 }
     ignored = DockerIgnoreFile(anchored.joined(separator: "\n"))
@@ -37,7 +37,7 @@ struct TutorialFolder {
   func isFile(_ path: String) -> Bool { (try? folder.resolve(path)).map(Files.isRegularFile) == true }
 
   func dockerIgnoreFile(in path: String) -> DockerIgnoreFile {
-    DockerIgnoreFile((try? folder.readText("./\(path)/.dockerignore"))?.text ?? "")
+    DockerIgnoreFile((try? folder.readText("./\(path)/.dockerignore")) ?? "")
   }
 
   func contents(of path: String) -> Contents {
@@ -48,11 +48,11 @@ struct TutorialFolder {
       if ignored.excludes(components.joined(separator: "/")) {
         return .withheld(reason: ".gitignore names it")
       }
-      let file = try folder.readText(path)
-      if file.text.includes("PRIVATE KEY") { return .withheld(reason: "it holds a private key") }
+      let text = try folder.readText(path)
+      if text.includes("PRIVATE KEY") { return .withheld(reason: "it holds a private key") }
       // The command that writes the file adds two lines.
       let limit = ShellSnippet.maximumLineCount - 2
-      return file.lines.count > limit ? .withheld(reason: "it has more than \(limit) lines") : .text(file.text)
+      return text.textLines.count > limit ? .withheld(reason: "it has more than \(limit) lines") : .text(text)
     } catch { return .withheld(reason: error.description) }
   }
 

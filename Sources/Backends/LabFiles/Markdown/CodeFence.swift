@@ -15,13 +15,14 @@ struct CodeFence {
     let mark: Character = allowsTildes && line.hasPrefix("~") ? "~" : "`"
     marks = String(line.prefix { $0 == mark })
     guard marks.count >= 3 else { return nil }
-    let fields = line.dropFirst(marks.count).trimmed().split(separator: " ", maxSplits: 1).map(String.init)
+    let fields = line.dropFirst(marks.count).trimmed().split(maxSplits: 1, whereSeparator: \.isWhitespace).map(
+      String.init)
     kind = fields.first ?? ""
     argument = fields.count > 1 ? fields[1].trimmed() : ""
   }
 
   func isClosed(by line: String) -> Bool {
-    line.hasPrefix(marks) && line.allSatisfy { $0 == marks.first || $0 == " " }
+    line.hasPrefix(marks) && line.allSatisfy { $0 == marks.first || $0.isWhitespace }
   }
 
   /// Returns the indices of the lines of all fenced code blocks, including their fences and indented blocks.

@@ -8,7 +8,7 @@ extension LabDocument {
       if lines.last?.number != number - 1 { lines.append(MarkdownReader.Line(number: number - 1, text: "")) }
       let isPart = partLines.contains(number)
       lines.append(
-        MarkdownReader.Line(number: number, text: isPart ? "" : source.lines[number - 1].text, isPart: isPart))
+        MarkdownReader.Line(number: number, text: isPart ? "" : source.lines[number - 1], isPart: isPart))
     }
     return markdownReader.blocks(of: lines)
   }

@@ -27,7 +27,7 @@ package final class MarkdownLinter {
     let problems: [LabFileError] = document.markdownNodes.compactMap { element in
       problem(with: element).map { LabFileError(line: element.line, $0) }
     }
-    return (document.warnings + problems).map { "\(file):\($0.line): warning: \($0.message)".printable }
+    return problems.map { "\(file):\($0.line): warning: \($0.message)".printable }
   }
 
   private func problem(with element: MarkdownNode) -> String? {
@@ -62,7 +62,7 @@ package final class MarkdownLinter {
       bytes = builtIn
     }
     do {
-      let anchors = HeadingAnchors(of: try LabDocument(DecodedTextFile(bytes)))
+      let anchors = HeadingAnchors(of: try LabDocument(LabFileText(bytes: bytes)))
       linkedAnchors[target.path] = anchors
       return problem(withAnchor: target.fragment, in: anchors)
     } catch {

@@ -31,7 +31,7 @@ package struct MarkdownReader: Sendable, Equatable {
   }
 
   package func blocks(of text: String) -> [MarkdownNode] {
-    blocks(of: DecodedTextFile.lines(of: text).enumerated().map { Line(number: $0 + 1, text: $1) })
+    blocks(of: text.textLines.enumerated().map { Line(number: $0 + 1, text: $1) })
   }
 
   func blocks(of lines: [Line], depth: Int = 0) -> [MarkdownNode] {

@@ -11,7 +11,7 @@ extension LabDocument {
   /// The passages with which `lab play` asks each question and later gives its answer, in playing order.
   var questionPassages: [PlaybackStep] {
     questions.flatMap { question -> [PlaybackStep] in
-      guard CodeFence(source.lines[question.line - 1].text) != nil else { return [] }
+      guard CodeFence(source.lines[question.line - 1]) != nil else { return [] }
       let isKorean = question.text.unicodeScalars.contains { ("가"..."힣").contains($0) }
       let label = LabQuestion.predictionLabels[isKorean ? 1 : 0]
       let options = question.options.enumerated().map { "\($0 + 1). \($1.text)" }
@@ -34,6 +34,6 @@ extension LabDocument {
   }
 
   private static func makePassage(_ texts: [String], line: Int) -> PlaybackStep {
-    PlaybackStep(kind: .passage(DecodedTextFile.lines(of: texts.joined(separator: "\n").printable)), line: line)
+    PlaybackStep(kind: .passage(texts.joined(separator: "\n").printable.textLines), line: line)
   }
 }

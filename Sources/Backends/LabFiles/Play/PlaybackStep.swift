@@ -40,7 +40,7 @@ extension LabDocument {
     func appendProseSteps(beforeLine end: Int) {
       while let first = unread.first, first < end {
         let stop = min(end, sections.first { $0.line > first }?.line ?? end)
-        let lines = unread.prefix { $0 < stop }.map { source.lines[$0 - 1].text.printable }
+        let lines = unread.prefix { $0 < stop }.map { source.lines[$0 - 1].printable }
         unread.removeFirst(lines.count)
         cues.append(PlaybackStep(kind: .passage(lines), line: first))
       }

@@ -77,7 +77,7 @@ struct ComposeFileMerger {
       }
     } catch {
       // Compose words the error for a duplicate top-level key differently from that for a nested key.
-      let lines = DecodedTextFile(bytes).lines.map(\.text)
+      let lines = String(unicodeConfigFile: bytes).textLines
       let line = error.line.flatMap { lines.indices.contains($0 - 1) ? lines[$0 - 1] : nil } ?? ""
       let isInside = error.message.includes("already defined") && line.first?.isWhitespace == true
       throw CLIError(isInside ? duplicateKeyMessage(error, in: path) : error.message)

@@ -49,10 +49,12 @@ struct DotEnvParser {
     at path: String, into values: inout SortedMap<String, String>, host: any CLIHost,
     externalLookup known: @escaping (String) -> String?
   ) throws(CLIError) {
-    let saved = DecodedTextFile(try host.readFileOrThrowCLIError(at: path))
+    let bytes = try host.readFileOrThrowCLIError(at: path)
     // Real Compose fails on the first character of a UTF-16 file.
-    if saved.encoding.isUTF16 { throw CLIError("line 1: unexpected character of UTF-16: save the file as UTF-8") }
-    var reader = DotEnvParser(rest: saved.text[...], known: known)
+    if bytes.hasUTF16Mark || bytes.contains(0) {
+      throw CLIError("line 1: unexpected character of UTF-16: save the file as UTF-8")
+    }
+    var reader = DotEnvParser(rest: String(configFile: bytes)[...], known: known)
     try reader.parse(into: &values)
   }
 

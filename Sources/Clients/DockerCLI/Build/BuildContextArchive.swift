@@ -36,7 +36,7 @@ struct BuildContextArchive {
     let root = cleanPath(host.absolutePath(folder))
     guard host.isFolder(root) else { throw CLIError("unable to prepare context: path \(folder.goQuoted) not found") }
     let file = try Self.resolvePath(ofDockerfile: inlineText == nil ? named : "-", contextRoot: root, host: host)
-    let rules = (try? host.readFile(root + "/.dockerignore", as: .text)).map { DecodedTextFile($0).text }
+    let rules = try Self.readIgnoreRules(in: root, host: host)
     var names = host.listDirectory(root)
     var archive = TarArchive()
     if file.hasPrefix(root + "/") {
@@ -71,14 +71,18 @@ struct BuildContextArchive {
     let host = session.host
     let root = cleanPath(host.absolutePath(folder))
     guard host.isFolder(root) else { throw CLIError("unable to prepare context: path \(folder.goQuoted) not found") }
-    let ignored = (try? host.readFile(root + "/.dockerignore", as: .text)).map {
-      DockerIgnoreFile(DecodedTextFile($0).text)
-    }
+    let ignored = try readIgnoreRules(in: root, host: host).map(DockerIgnoreFile.init)
     var archive = TarArchive()
     for name in host.listDirectory(root) {
       try archive.addBuildContextPath(name, under: root, excluding: ignored, alwaysIncluding: [], from: host)
     }
     return archive
+  }
+
+  private static func readIgnoreRules(in root: String, host: any CLIHost) throws(CLIError) -> String? {
+    guard let bytes = try? host.readFile(root + "/.dockerignore", as: .text) else { return nil }
+    if bytes.contains(0) { throw CLIError(root + "/" + DockerIgnoreFile.utf16Refusal) }
+    return String(configFile: bytes)
   }
 
   private static func resolvePath(ofDockerfile named: String, contextRoot root: String, host: any CLIHost)

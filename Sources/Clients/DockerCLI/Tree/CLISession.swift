@@ -163,14 +163,20 @@ package final class CLISession {
   }
 
   /// The contents of `config.json`, or an empty object if it is missing or invalid.
-  package lazy var settings: JSON = {
-    guard let bytes = try? host.readFile(configFolder + "/config.json") else { return .object([]) }
-    return (try? JSON.parse(Array(DecodedTextFile(bytes).text.utf8))) ?? .object([])
-  }()
+  package lazy var settings: JSON = readSettings() ?? .object([])
+
+  /// Returns nil if `config.json` has content that is not JSON.
+  private func readSettings() -> JSON? {
+    let text: String = String(configFile: (try? host.readFile(configFolder + "/config.json")) ?? [])
+    return text.trimmed().isEmpty ? .object([]) : try? JSON.parse(text)
+  }
 
   /// Writes `config.json`, keeping the file's permissions. If the file is a symbolic link, its target is written.
   func save(settings: JSON) throws(HostFileError) {
     let path = host.resolvingSymlinks(configFolder + "/config.json")
+    if readSettings() == nil {
+      throw HostFileError(reason: "\(path) is not JSON in UTF-8, and its settings would be lost: correct it first")
+    }
     let mode = host.fileMode(path)
     try host.replaceFile(path, contents: Array(indentedJSON(Array(settings.text.utf8), by: "\t").utf8))
     if let mode { try host.setMode(of: path, to: mode) }

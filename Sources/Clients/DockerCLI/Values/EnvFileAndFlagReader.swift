@@ -31,16 +31,15 @@ package enum EnvFileAndFlagReader {
     func invalidFileError(_ reason: String) -> CLIError { CLIError("invalid env file (\(path)): \(reason)") }
     if host.isFolder(host.absolutePath(path)) { throw invalidFileError("read \(path): is a directory") }
     let bytes = try host.readFileOrThrowCLIError(at: path)
-    let saved = DecodedTextFile(bytes)
-    if let number = saved.encoding.isUTF16 ? 1 : saved.firstGuessedLine {
-      let line =
-        saved.encoding.isUTF16 ? Array(bytes.prefix { $0 != UInt8(ascii: "\n") }) : saved.lines[number - 1].bytes
+    for (index, line) in bytes.split(separator: 0x0A, omittingEmptySubsequences: false).enumerated() {
+      if String(validating: line, as: UTF8.self) != nil { continue }
+      let shown: ArraySlice<UInt8> = line.last == 0x0D ? line.dropLast() : line
       throw invalidFileError(
-        "invalid utf8 bytes at line \(number): [\(line.map { String($0) }.joined(separator: " "))]")
+        "invalid utf8 bytes at line \(index + 1): [\(shown.map { String($0) }.joined(separator: " "))]")
     }
     var result: [String] = []
-    for line in saved.lines {
-      let text = String(line.text.drop { $0.isWhitespace })
+    for line in String(configFile: bytes).textLines {
+      let text = String(line.drop { $0.isWhitespace })
       if text.isEmpty || text.hasPrefix("#") { continue }
       let name = text.splitOnce("=")?.before ?? text
       if name.isEmpty { throw invalidFileError("no variable name on line '\(text)'") }

@@ -105,7 +105,7 @@ package struct DaemonOptionValues: Sendable, Equatable {
   package mutating func mergeDaemonJSON(_ bytes: [UInt8]) throws(DaemonFlags
     .ConfigurationError)
   {
-    let bytes = Array(DecodedTextFile(bytes).text.utf8)
+    let bytes = Array(String(unicodeConfigFile: bytes).utf8)
     if bytes.allSatisfy({ $0 <= 0x20 }) { return }
     let document: JSON
     do { document = try JSON.parse(bytes) } catch { throw .init(text: error.message) }

@@ -21,13 +21,12 @@ struct CaddyfileLoader {
   /// Splits a Caddyfile into lines of tokens and substitutes environment variables. Lines without tokens are dropped.
   func lines(of bytes: [UInt8], path: String) throws(SyntaxError) -> [Line] {
     if bytes.isEmpty { throw SyntaxError(text: "EOF") }
-    var text = DecodedTextFile(bytes).text
     if bytes.prefix(4).contains(0) {
       // In UTF-16 the first brace is no token of its own, so the second line is read as a directive.
       throw SyntaxError(text: "\(path):2: unrecognized directive: \0")
     }
     // Caddy drops CR, so a lone CR does not end a line.
-    if !bytes.contains(UInt8(ascii: "\n")) { text = text.replacing("\n", with: "") }
+    var text = String(configFile: bytes).replacing("\r", with: "")
     text = text.replacing(/\{\$(\w+)(?::([^}]*))?\}/) {
       context.environmentVariable(String($0.1)) ?? String($0.2 ?? "")
     }

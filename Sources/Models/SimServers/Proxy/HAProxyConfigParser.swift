@@ -41,7 +41,7 @@ struct HAProxyConfigParser {
     {
       return ProxyConfig(.haproxy, error: "[ALERT]    (1) : " + error)
     }
-    let text = DecodedTextFile(bytes).text
+    let text = String(configFile: bytes)
     var reader = HAProxyConfigParser(config: ProxyConfig(.haproxy, assumesValidClients: assumesValidClients))
     let lines = context.substitutingVariables(in: text).split(separator: "\n")
     for tokens in lines.map({ splitConfigLine($0, allowsQuotesInsideWords: true) }) where !tokens.isEmpty {

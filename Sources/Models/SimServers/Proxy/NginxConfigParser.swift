@@ -97,9 +97,8 @@ package struct NginxConfigParser {
     let source = templateOrConfigPath(for: path)
     guard let bytes = programEnvironment.read(source) else { return nil }
     try NginxConfigValidator.checkEncoding(of: bytes, path: path)
-    var text = DecodedTextFile(bytes).text
     // A lone CR is white space to nginx, and does not end a comment.
-    if !bytes.contains(UInt8(ascii: "\n")) { text = text.replacing("\n", with: " ") }
+    let text = String(configFile: bytes).replacing("\r", with: " ")
     return source == path ? text : programEnvironment.substitutingVariables(in: text)
   }
 

@@ -267,8 +267,8 @@ extension HTTPWireMessage {
 }
 
 extension ProgramEnvironment {
-  /// Returns the text of a configuration file, whatever its encoding and line endings.
-  func readTextFile(_ path: String) -> String? { read(path).map { DecodedTextFile($0).text } }
+  /// Returns the text of a configuration file or script.
+  func readTextFile(_ path: String) -> String? { read(path).map(String.init(configFile:)) }
 
   /// Replaces `${NAME}` and `$NAME` with the container's environment variables. Unset names are left unchanged.
   func substitutingVariables(in text: String) -> String {

@@ -111,7 +111,7 @@ struct TraefikConfigParser {
     // One broken file costs the routes of all.
     let readable = TraefikConfigValidator.firstError(inDynamicFiles: files, in: context) == nil ? files : []
     let fromFiles = readable.reduce(TraefikSettings()) {
-      $0 + TraefikSettings(file: context.readTextFile($1) ?? "", named: $1).section(under: "http")
+      $0 + TraefikSettings(file: String(unicodeConfigFile: context.read($1) ?? []), named: $1).section(under: "http")
     }
     let docker = TraefikDockerProvider(settings: settings.section(under: "providers.docker"))
     let fixed = containerLabels.reduce(fromFiles) { $0 + docker.dynamicSettings(ofService: $1.key, labels: $1.value) }
@@ -168,7 +168,7 @@ struct TraefikConfigParser {
     for path in flags.commaSeparatedValues(forKey: "configfile") + usual {
       guard let bytes = context.read(path) else { continue }
       try TraefikConfigValidator.checkStaticFile(bytes, path: path)
-      return TraefikSettings(file: DecodedTextFile(bytes).text, named: path)
+      return TraefikSettings(file: String(unicodeConfigFile: bytes), named: path)
     }
     if !flags.entries.isEmpty { return flags }
     return TraefikSettings(

@@ -9,7 +9,7 @@ enum TraefikConfigValidator {
   /// Throws if Traefik would reject the file: it has no settings, is malformed YAML, or is TOML encoded as UTF-16. A
   /// YAML file may be UTF-16 or have a byte-order mark.
   static func checkStaticFile(_ bytes: [UInt8], path: String) throws(FileError) {
-    let text = DecodedTextFile(bytes).text
+    let text = String(unicodeConfigFile: bytes)
     if path.hasSuffix(".toml") {
       if bytes.prefix(6).contains(0) {
         throw FileError(
@@ -27,9 +27,8 @@ enum TraefikConfigValidator {
   /// Returns the first error in these files of routes. A template becomes YAML only when it is evaluated.
   static func firstError(inDynamicFiles paths: [String], in context: ProgramEnvironment) -> String? {
     for path in paths where path.hasSuffix(".yml") || path.hasSuffix(".yaml") {
-      guard let text = context.readTextFile(path), !text.includes("{{"), let error = yamlError(in: text) else {
-        continue
-      }
+      let text = String(unicodeConfigFile: context.read(path) ?? [])
+      guard !text.includes("{{"), let error = yamlError(in: text) else { continue }
       return "\(path): \(error)"
     }
     return nil

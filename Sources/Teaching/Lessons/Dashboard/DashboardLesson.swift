@@ -120,7 +120,7 @@ final class DashboardLesson {
   private func openUpload(_ bytes: [UInt8], named name: String) throws(LabError) {
     if session.backend.plan.isConfined { throw .refused("In a class, choose among the lessons under Lessons.") }
     let document: LabDocument
-    do { document = try LabDocument(LabDocument.decode(bytes)) } catch {
+    do { document = try LabDocument(LabFileText(bytes: bytes)) } catch {
       throw .refused("\(name):\(error.line): \(error.message)")
     }
     if !document.isRunnable {

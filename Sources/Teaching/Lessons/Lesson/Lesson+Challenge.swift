@@ -45,7 +45,7 @@ extension Lesson {
   /// What a challenge's set-up has broken, in Markdown.
   package var story: String {
     let start = firstDebriefLine
-    let prose = document.prose.filter { $0 > start }.map { document.source.lines[$0 - 1].text }
+    let prose = document.prose.filter { $0 > start }.map { document.source.lines[$0 - 1] }
     let lines = prose.filter { !["<details", "</details", "<summary"].contains(where: $0.hasPrefix) }
     return lines.drop(while: \.isEmpty).reversed().drop(while: \.isEmpty).reversed().joined(separator: "\n")
   }

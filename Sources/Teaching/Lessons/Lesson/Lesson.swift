@@ -23,8 +23,10 @@ package struct Lesson: Equatable, Sendable {
   /// The first hashes of the built-in lessons whose commands were reworded, by their present hashes. Such a lesson has
   /// the same steps as before, so the progress that was stored for it still holds.
   private static let releasedHashes: [String: String] = [
+    // Lesson 109, whose experiments printed their table without `--format table`.
+    "iAQNktd9AfBzaxcPeImIr3cHxniuFiP6ZhydyxvjY+s=": "NYxUo2VfEMkZF05/0rukDvFV+My/nu+KKNmq4lo5ZYA=",
     // Lesson 110, which had traefik:v3.1.
-    "XpRi8fQ7s1teKf+R/Zn9GazwKfHwxD8AqFYHlIjOdA8=": "2vYo1G8Eav0LXLb6t0sRLzSvNaZX/tFiI7ImOEpyxyg="
+    "XpRi8fQ7s1teKf+R/Zn9GazwKfHwxD8AqFYHlIjOdA8=": "2vYo1G8Eav0LXLb6t0sRLzSvNaZX/tFiI7ImOEpyxyg=",
   ]
 
   package init(_ document: LabDocument, at path: String) {
@@ -46,9 +48,16 @@ package struct Lesson: Equatable, Sendable {
   /// Loads the built-in lesson with this file name, or returns nil if there is none.
   package init?(builtIn name: String) {
     guard BuiltInLabs.lessons.contains(name),
-      let document = try? LabDocument(DecodedTextFile(BuiltInLabs.contents(ofFile: name)))
+      let document = try? LabDocument(LabFileText(bytes: BuiltInLabs.contents(ofFile: name)))
     else { return nil }
     self.init(document, at: name)
+  }
+
+  /// The built-in lesson that has this one's steps with reworded commands; nil if there is none.
+  var rewordedVersion: Lesson? {
+    guard Self.releasedHashes.values.contains(commandHash), let present = Lesson(builtIn: path) else { return nil }
+    let isReworded: Bool = present.commands.map(\.script) != commands.map(\.script)
+    return present.commandHash == commandHash && isReworded ? present : nil
   }
 
   /// Loads a lab's current lesson from its file, or from the lab's stored copy if the file is missing or invalid.
@@ -56,8 +65,8 @@ package struct Lesson: Equatable, Sendable {
     let stored = StoredLesson(of: folder)
     guard let path = stored.path else { return nil }
     let isAtHand = path.hasPrefix("/") && FileChangeFingerprint(path) != nil
-    let present = isAtHand ? try? LabDocument(LabDocument.decode(Files.read(path, as: .text))) : nil
-    guard let document = present ?? stored.lesson?.document else { return nil }
+    let present = isAtHand ? try? LabDocument(LabFileText(bytes: Files.read(path, as: .text))) : nil
+    guard let document = present ?? stored.lesson.map({ $0.rewordedVersion ?? $0 })?.document else { return nil }
     self.init(document, at: path)
   }
 
@@ -140,7 +149,7 @@ package struct Lesson: Equatable, Sendable {
 
   private func neighbour(at relativePath: String) -> Lesson? {
     guard let folder = sourceFolder.map(ConfinedFolder.init), let path = try? folder.resolve(relativePath),
-      let document = try? LabDocument(DecodedTextFile(folder.read(relativePath, maximumMiB: 1))),
+      let document = try? LabDocument(LabFileText(bytes: folder.read(relativePath, maximumMiB: 1))),
       document.isRunnable
     else { return nil }
     return Lesson(document, at: path)

@@ -43,7 +43,7 @@ package struct StoredLesson {
   var lesson: Lesson? {
     guard let path else { return nil }
     guard let text = json["text"].string else { return Lesson(builtIn: path) }
-    return (try? LabDocument(text)).map { Lesson($0, at: path) }
+    return StoredLessonMigration.document(from: text).map { Lesson($0, at: path) }
   }
 
   /// Locks the lab's folder against other writers. Each open page has its own process.

@@ -77,7 +77,7 @@ struct NodePackageDatabase {
 
   private mutating func readPins(at path: String) throws(NodeAdminCommandError) {
     guard let bytes = try? files.read(path) else { return }
-    for record in DecodedTextFile(bytes).lines.map({ $0.text.trimmed() }).split(separator: "") {
+    for record in String(configFile: bytes).textLines.map({ $0.trimmed() }).split(separator: "") {
       func field(_ name: String) -> [String] {
         let line: String = record.first { $0.lowercased().hasPrefix(name + ":") } ?? ""
         return line.dropFirst(name.count + 1).split(whereSeparator: \.isWhitespace).map(String.init)

@@ -32,11 +32,11 @@ struct BuildContext {
     guard files.exists(path) else {
       throw APIError(.system, "Cannot locate specified Dockerfile: \(request.dockerfile)")
     }
-    guard let text = (try? files.read(path)).map(Dockerfile.decodeText) else {
+    guard let text = (try? files.read(path)).map(String.init(configFile:)) else {
       throw APIError(.system, "unexpected error reading Dockerfile: read \(path): is a directory")
     }
     // Clients send `.dockerignore` and the Dockerfile even if they are ignored, because the builder needs them.
-    if let ignore = (try? files.read("/.dockerignore")).map({ DockerIgnoreFile(DecodedTextFile($0).text) }) {
+    if let ignore = (try? files.read("/.dockerignore")).map({ DockerIgnoreFile(String(configFile: $0)) }) {
       for name in [".dockerignore", String(path.dropFirst())] where ignore.excludes(name) {
         try? files.remove("/" + name)
       }
