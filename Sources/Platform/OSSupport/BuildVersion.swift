@@ -7,8 +7,8 @@
 
 /// Version information about this build of swarmlab.
 public enum BuildVersion {
-  /// The release version.
-  public static let version = "1.4.0"
+  /// The release's version. Between releases it is that of the next one, with `-dev`.
+  public static let version = "2.0.0-dev"
 
   /// The version of the lab folder format that this build writes; `LabFolderFormat` lists the versions.
   public static let folderFormat: Int = 10

@@ -6,7 +6,8 @@ import Testing
   private let scripts = URL(fileURLWithPath: #filePath + "/../../../../scripts").standardized.path
 
   @Test func theVersionNamesTheBuild() throws {
-    #expect(try Command().run(["--version"]).out.prefixMatch(of: /1\.\d+\.\d+\n(commit|build) \S{8,}\n/) != nil)
+    #expect(
+      try Command().run(["--version"]).out.prefixMatch(of: /\d+\.\d+\.\d+(-dev)?\n(commit|build) \S{8,}\n/) != nil)
   }
 
   @Test func theActionPassesAStackAndFailsItsRegression() throws {
