@@ -6,22 +6,13 @@ public struct LabFileText: Sendable, Equatable {
   private static let maximumLineCount: Int = 1_000_000
 
   /// The lines without their ends.
-  public private(set) var lines: [String] = []
+  public private(set) var lines: [String]
   /// What follows each line; nothing after a last line without an end.
-  private var ends: [String] = []
+  private var ends: [String]
 
   /// Splits a text at LF or CRLF, or at CR if it has no LF.
   public init(_ text: String) {
-    let separator: Unicode.Scalar = text.utf8.contains(0x0A) ? "\n" : "\r"
-    var rest: Substring.UTF8View = text[...].utf8
-    while !rest.isEmpty {
-      let next: String.Index = rest.firstIndex(of: UInt8(ascii: separator)).map(rest.index(after:)) ?? rest.endIndex
-      var line: Substring.UTF8View = rest[..<next]
-      while line.last == 0x0A || line.last == 0x0D { line = line.dropLast() }
-      lines.append(String(Substring(line)))
-      ends.append(String(decoding: rest[line.endIndex..<next], as: UTF8.self))
-      rest = rest[next...]
-    }
+    (lines, ends) = text.linesAndEnds(separatedBy: text.includes("\n") ? "\n" : "\r")
   }
 
   /// Decodes a lab file that a user has named, unless it has too many lines.

@@ -24,7 +24,9 @@ extension LabParser {
   /// Applies the line at an index if it is a setting. Only files without front matter have such lines.
   mutating func tryReadSettingLine(at index: Int) throws(LabFileError) -> Bool {
     guard lines[index].hasPrefix("nodes:") || lines[index].hasPrefix("engine-version:") else { return false }
-    for setting in try FrontMatterSetting.readAll(in: plainLines[index...index]) {
+    var line: ArraySlice<String> = lines[index...index]
+    line[index] = PastedSpaces.replaced(in: lines[index])
+    for setting in try FrontMatterSetting.readAll(in: line) {
       if setting.key == "nodes" {
         document.nodes = try Self.parseNodes(setting)
       } else {

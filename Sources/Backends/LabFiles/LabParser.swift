@@ -9,8 +9,8 @@ import SimBase
 /// Code blocks of other kinds (`yaml`, `text`) are prose too.
 struct LabParser {
   let lines: [String]
-  /// The same lines without `PastedSpaces`. Commands and conditions are read from these.
-  let plainLines: [String]
+  /// The same lines, without `PastedSpaces` in the blocks that have been reached and may hold commands.
+  private(set) var plainLines: [String]
   var document: LabDocument
   var prompts: [(prefix: String, machine: CommandLocation)] = []
   private var at = 0
@@ -24,7 +24,7 @@ struct LabParser {
 
   init(_ text: LabFileText) {
     lines = text.lines
-    plainLines = lines.map(PastedSpaces.replaced)
+    plainLines = lines
     document = LabDocument(title: "", nodes: .bare([]), items: [], source: text)
   }
 
@@ -93,6 +93,9 @@ struct LabParser {
     let range = start..<at
     at += 1
     let inside = Array(lines[range])
+    if Self.blockKinds.contains(fence.kind) {
+      plainLines.replaceSubrange(range, with: inside.map(PastedSpaces.replaced))
+    }
     switch fence.kind {
     case "console": document.items += parseCommands(in: range).map(RunnableLabItem.command)
     case "note": document.notes.append(PresenterNote(line: first + 1, lines: inside))

@@ -6,7 +6,6 @@ import SimBase
 /// Unix and Windows line endings are accepted, and a leading byte-order mark is ignored.
 ///
 /// **Differs from Docker:** a UTF-16 file is rejected with a clear message; Docker reports an unprintable instruction.
-/// Latin-1 characters are preserved; Docker loses them when it encodes JSON.
 ///
 /// Source: moby/buildkit `frontend/dockerfile/parser/parser.go`.
 public struct Dockerfile: Sendable {

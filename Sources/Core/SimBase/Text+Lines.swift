@@ -2,11 +2,21 @@
 
 extension String {
   /// The lines without their LF or CRLF, and without a byte-order mark. A final line end adds no empty line.
-  public var textLines: [String] {
-    var lines: [Substring.UTF8View] = withUnixLineEnds[...].utf8.split(
-      separator: 0x0A, omittingEmptySubsequences: false)
-    if lines.last?.isEmpty == true { lines.removeLast() }
-    return lines.map { String(Substring($0)) }
+  public var textLines: [String] { withUnixLineEnds.linesAndEnds(separatedBy: "\n").lines }
+
+  /// Splits the text after each separator. A line's end has the separator and any CRs before it.
+  public func linesAndEnds(separatedBy separator: Unicode.Scalar) -> (lines: [String], ends: [String]) {
+    var (lines, ends): ([String], [String]) = ([], [])
+    var rest: ArraySlice<UInt8> = Array(utf8)[...]
+    while !rest.isEmpty {
+      let next: Int = rest.firstIndex(of: UInt8(ascii: separator)).map { $0 + 1 } ?? rest.endIndex
+      var line: ArraySlice<UInt8> = rest[..<next]
+      while line.last == 0x0A || line.last == 0x0D { line.removeLast() }
+      lines.append(String(decoding: line, as: UTF8.self))
+      ends.append(String(decoding: rest[line.endIndex..<next], as: UTF8.self))
+      rest = rest[next...]
+    }
+    return (lines, ends)
   }
 
   /// The text with LF in place of CRLF, and without a byte-order mark.
