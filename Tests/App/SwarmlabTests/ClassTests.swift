@@ -24,7 +24,8 @@ import Testing
       ])
   }
 
-  @Test("the labs of a format 1 class open with their students' work intact") func format1Labs() throws {
+  @Test("the labs of a format 1 class open with their students' work intact", .enabled(if: Command.has("curl")))
+  func format1Labs() throws {
     let found = try command.script(
       """
       mkdir -p "$SWARMLAB_HOME"; tar -xzf \(Command.repository)/Tests/Data/SavedClasses/format-1-with-labs.tar.gz -C "$SWARMLAB_HOME"

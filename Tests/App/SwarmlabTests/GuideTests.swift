@@ -9,12 +9,12 @@ import Testing
     try String(contentsOfFile: folder + name, encoding: .utf8)
   }
 
-  /// The pages that have a `console` block.
+  /// The pages that have a `console` block, except those that call curl on a machine without it.
   static func runnableGuides() -> [String] {
     let names: [String] = (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? []
     return names.sorted().filter { name in
       let markdown: String = (try? text(of: name)) ?? ""
-      return markdown.contains("```console")
+      return markdown.contains("```console") && (Command.has("curl") || !markdown.contains("\n$ curl "))
     }
   }
 

@@ -20,10 +20,10 @@ import Testing
     ).lines
   }
 
-  @Test("a rewind restores a removed service with its IDs and port, ends open streams, and can be undone")
-  func service()
-    throws
-  {
+  @Test(
+    "a rewind restores a removed service with its IDs and port, ends open streams, and can be undone",
+    .enabled(if: Command.has("curl")))
+  func service() throws {
     let port = try freePort()
     let found = try lines(
       """
@@ -45,7 +45,7 @@ import Testing
       found == ["000", "swarmlab: the lab was rewound", "DELETE /services/web.", "200", "0", "000", "200", "0"])
   }
 
-  @Test func aRewindUndoesOneRequestOfAnSDKButAWholeDockerCommand() throws {
+  @Test(.enabled(if: Command.has("curl"))) func aRewindUndoesOneRequestOfAnSDKButAWholeDockerCommand() throws {
     let found = try lines(
       up: "--workers 0",
       """
