@@ -1,3 +1,4 @@
+import OSSupport
 import SimBase
 import Testing
 
@@ -87,6 +88,16 @@ import Testing
       links: ["web/out.txt": "../../outside.txt", "web/git": "../.git", "web/loop": "."])
     #expect(!result.passes && result.text.includes("mine") && !result.text.includes("hunter2"), "\(result.text)")
     #expect(result.text.includes("web/id.pem is left out: it holds a private key"))
+  }
+
+  @Test("ignore files with a comment in Latin-1 still keep their files out") func latinIgnoreFiles() throws {
+    let lesson = try TemporaryLessonFolder(["local.txt": "hunter2\n"])
+    for name in [".gitignore", ".dockerignore"] {
+      try Files.write([0x23, 0xE9, 0x0A] + Array("local.txt\n".utf8), to: lesson.path + "/" + name)
+    }
+    let folder = TutorialFolder(ConfinedFolder(path: lesson.path))
+    #expect(folder.files(below: "") == [])
+    #expect(folder.dockerIgnoreFile(in: "").excludes("local.txt"))
   }
 
   @Test("a Dockerfile in the text does not bring all that lies beside the page") func savedPage() throws {

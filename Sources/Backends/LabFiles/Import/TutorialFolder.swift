@@ -18,10 +18,15 @@ struct TutorialFolder {
   init(_ folder: ConfinedFolder) {
     self.folder = folder
     pathComponents = (ConfinedFolder.realPath(folder.path) ?? "").split(separator: "/").map(String.init)
-    let rules = (try? folder.readText(".gitignore"))?.textLines.map { $0.trimmed() } ?? []
+    let rules = Self.readRules(at: ".gitignore", in: folder).textLines.map { $0.trimmed() }
     // Git's rules apply at every depth, unless they begin with a slash.
     let anchored = rules.map { $0.isEmpty || $0.contains(/^[#!\/]/) ? $0 : "**/" + $0 }
     ignored = DockerIgnoreFile(anchored.joined(separator: "\n"))
+  }
+
+  /// Takes any bytes, as git does. A comment in another encoding must not bring ignored files into a lesson.
+  private static func readRules(at path: String, in folder: ConfinedFolder) -> String {
+    String(unicodeConfigFile: (try? folder.read(path, maximumMiB: 1)) ?? [])
   }
 
   /// Returns the folder's path in a repository, or nil if neither it nor a folder above it has the repository's name.
@@ -37,7 +42,7 @@ struct TutorialFolder {
   func isFile(_ path: String) -> Bool { (try? folder.resolve(path)).map(Files.isRegularFile) == true }
 
   func dockerIgnoreFile(in path: String) -> DockerIgnoreFile {
-    DockerIgnoreFile((try? folder.readText("./\(path)/.dockerignore")) ?? "")
+    DockerIgnoreFile(Self.readRules(at: "./\(path)/.dockerignore", in: folder))
   }
 
   func contents(of path: String) -> Contents {
