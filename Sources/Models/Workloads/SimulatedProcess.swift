@@ -175,7 +175,7 @@ public struct SimulatedProcess: Sendable {
       }
       configuration.uninstalledApplets = persona.uninstalledApplets
       if !setting.isMachine { configuration.unmodelledPrograms = persona.unmodelledTools }
-      configuration.hasBusybox = persona.toolbox == .busybox
+      configuration.hasBusybox = persona.toolbox == .busybox || persona.isOnAlpine
       commands = [
         EmbeddedShell(
           shell: ShellProcess(command: arguments, configuration), persona: setting.persona, isMachine: setting.isMachine

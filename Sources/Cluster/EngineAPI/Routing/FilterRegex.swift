@@ -7,7 +7,9 @@ import SimBase
 struct FilterRegex: Sendable {
   private let regex: PosixRegex
 
-  init(_ text: String) { regex = (try? PosixRegex(text, isExtended: true)) ?? PosixRegex(literal: text) }
+  init(_ text: String) {
+    regex = (try? PosixRegex(text, isExtended: true, hasPerlEscapes: true)) ?? PosixRegex(literal: text)
+  }
 
   func isFound(in text: String) -> Bool { regex.matches(Array(text.utf8)) }
 }

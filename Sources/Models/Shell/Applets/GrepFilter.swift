@@ -78,7 +78,8 @@ struct GrepFilter: LineFilter {
         filter.patterns.append(
           isFixed
             ? PosixRegex(literal: text, ignoresCase: ignoresCase)
-            : try PosixRegex(text, isExtended: isExtended, ignoresCase: ignoresCase))
+            : try PosixRegex(
+              text, isExtended: isExtended, ignoresCase: ignoresCase, hasPerlEscapes: invocation.isInBusyboxContainer))
       }
     } catch {
       return invocation.failWithError("bad regex '\(texts.joined(separator: "\n"))': \(error.message)", exitStatus: 2)

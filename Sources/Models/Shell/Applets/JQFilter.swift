@@ -79,7 +79,8 @@ struct JQFilter: LineFilter {
     let unixSeconds = invocation.zeroSeconds + (invocation.now - .zero).seconds
     return JQHost(variables: variables, unixSeconds: unixSeconds) { regex, text, steps in
       do throws(PosixRegex.CompileError) {
-        let compiled = try PosixRegex(regex.posixPattern, isExtended: true, ignoresCase: regex.ignoresCase)
+        let compiled = try PosixRegex(
+          regex.posixPattern, isExtended: true, ignoresCase: regex.ignoresCase, hasPerlEscapes: true)
         let matches = compiled.perlStyleMatches(in: text, maxCount: regex.isGlobal ? .max : 1, steps: &steps)
         return matches.map { [$0.range] + $0.groups }
       } catch {

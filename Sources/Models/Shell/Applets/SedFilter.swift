@@ -125,7 +125,9 @@ struct SedFilter: LineFilter {
       scripts.append(operands.removeFirst())
     }
     do throws(SedParser.ParseError) {
-      var script = SedParser(scripts.joined(separator: "\n"), isExtended: isExtended, directory: invocation.directory)
+      var script = SedParser(
+        scripts.joined(separator: "\n"), isExtended: isExtended, isBusybox: invocation.isInBusyboxContainer,
+        directory: invocation.directory)
       if isInPlace && operands.isEmpty { return invocation.failWithError("no input files") }
       let commands = try script.parseCommands()
       if let suffix = invocation.options["i"], !suffix.isEmpty {

@@ -7,9 +7,12 @@ struct SedParser {
   private let bytes: [UInt8]
   private var at = 0
   private let isExtended: Bool
+  private let isBusybox: Bool
   private let directory: String
+  private var escapes: CharacterEscapes { isBusybox ? .busyboxSed : .gnuSed }
 
-  init(_ text: String, isExtended: Bool, directory: String) {
+  init(_ text: String, isExtended: Bool, isBusybox: Bool, directory: String) {
+    self.isBusybox = isBusybox
     bytes = Array(text.utf8)
     self.isExtended = isExtended
     self.directory = directory
@@ -147,13 +150,9 @@ struct SedParser {
       at += 1
       if peek == newlineByte { at += 1 }
     }
-    var text: [UInt8] = []
-    while let byte = peek, byte != newlineByte {
-      if byte == UInt8(ascii: "\\"), at + 1 < bytes.count { at += 1 }
-      text.append(bytes[at])
-      at += 1
-    }
-    return String(decoding: text, as: UTF8.self)
+    let start: Int = at
+    while let byte = peek, byte != newlineByte { at += byte == UInt8(ascii: "\\") && at + 1 < bytes.count ? 2 : 1 }
+    return String(decoding: escapes.decode(Array(bytes[start..<at])) { [$0] }, as: UTF8.self)
   }
 
   /// Reads up to the delimiter and consumes it. A backslash before the delimiter is dropped.
@@ -162,7 +161,7 @@ struct SedParser {
     var isInBracket = false
     while let byte = peek, byte != delimiter || isInBracket {
       at += 1
-      if byte == UInt8(ascii: "\\"), let next = peek {
+      if byte == UInt8(ascii: "\\"), let next = peek, !isInBracket || next != UInt8(ascii: "]") {
         at += 1
         if next == delimiter { text.append(next) } else { text += [byte, next] }
         continue
@@ -185,7 +184,9 @@ struct SedParser {
 
   private func compileRegex(_ text: [UInt8], ignoresCase: Bool) throws(ParseError) -> PosixRegex {
     do throws(PosixRegex.CompileError) {
-      return try PosixRegex(String(decoding: text, as: UTF8.self), isExtended: isExtended, ignoresCase: ignoresCase)
+      return try PosixRegex(
+        bytes: escapes.decode(text) { [UInt8(ascii: "\\"), $0] }, isExtended: isExtended, ignoresCase: ignoresCase,
+        hasPerlEscapes: isBusybox)
     } catch {
       throw ParseError(message: "bad regex '\(String(decoding: text, as: UTF8.self))': \(error.message)")
     }
@@ -196,7 +197,7 @@ struct SedParser {
     at += 1
     let pattern = try readUntilDelimiter(delimiter, isRegex: true)
     let replacement = try readUntilDelimiter(delimiter, isRegex: false)
-    var substitution = SedFilter.Substitution(regex: nil, replacement: SedParser.parseReplacement(replacement))
+    var substitution = SedFilter.Substitution(regex: nil, replacement: parseReplacement(replacement))
     var ignoresCase = false
     flags: while let byte = peek {
       switch byte {
@@ -216,11 +217,16 @@ struct SedParser {
       at += 1
     }
     if !pattern.isEmpty { substitution.regex = try compileRegex(pattern, ignoresCase: ignoresCase) }
+    if let groupCount = substitution.regex?.groupCount, !isBusybox {
+      for case .group(let number) in substitution.replacement where number > groupCount {
+        throw ParseError(message: "invalid reference \\\(number) on `s' command's RHS")
+      }
+    }
     return substitution
   }
 
   /// Parses the replacement of an `s` command, with `&`, `\1`, `\n` and GNU's case conversions.
-  static func parseReplacement(_ bytes: [UInt8]) -> [SedFilter.ReplacementPiece] {
+  private func parseReplacement(_ bytes: [UInt8]) -> [SedFilter.ReplacementPiece] {
     var pieces: [SedFilter.ReplacementPiece] = []
     var plain: [UInt8] = []
     func flushLiteralText() {
@@ -235,14 +241,17 @@ struct SedParser {
         flushLiteralText()
         pieces.append(.group(0))
       } else if byte == UInt8(ascii: "\\"), at < bytes.count {
+        if let decoded = escapes.read(bytes, at: &at) {
+          plain.append(decoded)
+          continue
+        }
         let next = bytes[at]
         at += 1
         switch next {
         case UInt8(ascii: "0")...UInt8(ascii: "9"):
           flushLiteralText()
           pieces.append(.group(Int(next - 48)))
-        case UInt8(ascii: "n"): plain.append(newlineByte)
-        case UInt8(ascii: "t"): plain.append(9)
+        case _ where isBusybox: plain.append(next)
         case UInt8(ascii: "U"): _ = (flushLiteralText(), pieces.append(.change(.upper)))
         case UInt8(ascii: "L"): _ = (flushLiteralText(), pieces.append(.change(.lower)))
         case UInt8(ascii: "u"): _ = (flushLiteralText(), pieces.append(.change(.upperNext)))
@@ -261,8 +270,8 @@ struct SedParser {
   private mutating func parseTranslation() throws(ParseError) -> [UInt8: [UInt8]] {
     guard let delimiter = peek else { throw ParseError(message: "strings for y command are different lengths") }
     at += 1
-    let from = Array(String(decoding: try readUntilDelimiter(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
-    let to = Array(String(decoding: try readUntilDelimiter(delimiter, isRegex: false), as: UTF8.self).unicodeScalars)
+    let from: [UnicodeScalar] = try readCharacters(upTo: delimiter)
+    let to: [UnicodeScalar] = try readCharacters(upTo: delimiter)
     guard from.count == to.count, from.allSatisfy(\.isASCII) else {
       throw ParseError(message: "strings for y command are different lengths")
     }
@@ -271,5 +280,10 @@ struct SedParser {
       map[UInt8(one.value)] = Array(String(Character(other)).utf8)
     }
     return map
+  }
+
+  private mutating func readCharacters(upTo delimiter: UInt8) throws(ParseError) -> [UnicodeScalar] {
+    let written: [UInt8] = try readUntilDelimiter(delimiter, isRegex: false)
+    return Array(String(decoding: escapes.decode(written) { [$0] }, as: UTF8.self).unicodeScalars)
   }
 }

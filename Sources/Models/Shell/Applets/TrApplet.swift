@@ -15,12 +15,12 @@ struct TrApplet: StreamFilter {
     let sets = invocation.operands
     guard let first = sets.first else { return invocation.failWithError("missing operand") }
     if deletes, !squeezes, sets.count > 1 { return invocation.failWithError("extra operand '\(sets[1])'") }
-    var from = TrApplet.expandSet(first)
+    var from = TrApplet.expandSet(first, isBusybox: invocation.isInBusyboxContainer)
     if complements {
       let listed = from
       from = (0...255).filter { !listed.contains($0) }
     }
-    let to = sets.count > 1 ? TrApplet.expandSet(sets[1]) : []
+    let to = sets.count > 1 ? TrApplet.expandSet(sets[1], isBusybox: invocation.isInBusyboxContainer) : []
     if deletes {
       for byte in from { filter.deleted[Int(byte)] = true }
     } else if let end = to.last {
@@ -33,20 +33,33 @@ struct TrApplet: StreamFilter {
   }
 
   /// Expands the ranges, classes and escapes of a `tr` set into its bytes.
-  private static func expandSet(_ text: String) -> [UInt8] {
-    let bytes = BackslashEscapeDecoder.unescape(Array(text.utf8)).bytes
+  private static func expandSet(_ text: String, isBusybox: Bool) -> [UInt8] {
+    let bytes: [UInt8] = Array(text.utf8)
+    let backslash: UInt8 = UInt8(ascii: "\\")
+    var at: Int = 0
+    func readMember() -> UInt8 {
+      at += 1
+      guard bytes[at - 1] == backslash, at < bytes.count else { return bytes[at - 1] }
+      if let decoded = (isBusybox ? CharacterEscapes.busybox : .gnuTr).read(bytes, at: &at) { return decoded }
+      // BusyBox takes the backslash of an unknown escape for a member.
+      if isBusybox, bytes[at] != backslash { return backslash }
+      at += 1
+      return bytes[at - 1]
+    }
     var members: [UInt8] = []
-    var at = 0
     while at < bytes.count {
       if let ranges = BracketExpression.parseClass(bytes, at: &at) {
         members += ranges.joined()
-      } else if at + 2 < bytes.count, bytes[at + 1] == UInt8(ascii: "-"), bytes[at] <= bytes[at + 2] {
-        members += Array(bytes[at]...bytes[at + 2])
-        at += 3
-      } else {
-        members.append(bytes[at])
-        at += 1
+        continue
       }
+      let first: UInt8 = readMember()
+      guard at + 1 < bytes.count, bytes[at] == UInt8(ascii: "-") else {
+        members.append(first)
+        continue
+      }
+      at += 1
+      let last: UInt8 = readMember()
+      members += first <= last ? Array(first...last) : [first, UInt8(ascii: "-"), last]
     }
     return members
   }

@@ -45,7 +45,8 @@ struct AwkFilter: LineFilter {
       text = operands.removeFirst()
     }
     do throws(AwkParser.ParseError) {
-      var awk = AwkFilter(try AwkParser.parse(text ?? ""), directory: invocation.directory)
+      let program: AwkProgram = try AwkParser.parse(text ?? "", isBusybox: invocation.isInBusyboxContainer)
+      var awk = AwkFilter(program, directory: invocation.directory)
       if let separator { awk.machine.assignVariable("FS", value: separator == "t" ? "\t" : separator) }
       awk.applyAssignments(assignments)
       awk.machine.setEnvironment(invocation.variables.environment)

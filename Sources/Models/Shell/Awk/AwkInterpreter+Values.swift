@@ -67,7 +67,7 @@ extension AwkInterpreter {
     if isPlain, let byte = separator.utf8.first {
       return bytes.split(separator: byte, omittingEmptySubsequences: false).map { String(decoding: $0, as: UTF8.self) }
     }
-    guard let regex = try? PosixRegex(separator, isExtended: true) else { return [text] }
+    guard let regex = try? AwkEscapes.regex(Array(separator.utf8)) else { return [text] }
     return split(bytes, by: regex)
   }
 

@@ -105,7 +105,7 @@ struct AwkInterpreter: Sendable {
     guard let number = code.names.firstIndex(of: name) else { return }
     storeValue(
       in: .global(number),
-      value: .input(String(decoding: BackslashEscapeDecoder.unescape(Array(value.utf8)).bytes, as: UTF8.self)),
+      value: .input(AwkEscapes.string(Array(value.utf8), isBusybox: false)),
       subscriptOrField: "")
   }
 
@@ -459,7 +459,7 @@ struct AwkInterpreter: Sendable {
   private mutating func compileCachedRegex(_ text: String) -> PosixRegex? {
     if let known = regexes[text] { return known }
     if regexes.count == 32 { regexes = [:] }
-    let made = try? PosixRegex(text, isExtended: true)
+    let made = try? AwkEscapes.regex(Array(text.utf8))
     regexes[text] = made
     return made
   }

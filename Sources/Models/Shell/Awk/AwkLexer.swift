@@ -18,10 +18,14 @@ struct AwkLexer {
   }
 
   private let bytes: [UInt8]
+  private let isBusybox: Bool
   private var at = 0
   private(set) var token = Token.newline
 
-  init(_ text: String) { bytes = Array(text.utf8) }
+  init(_ text: String, isBusybox: Bool) {
+    bytes = Array(text.utf8)
+    self.isBusybox = isBusybox
+  }
 
   mutating func advanceToNextToken() throws(ParseError) {
     while at < bytes.count {
@@ -78,23 +82,11 @@ struct AwkLexer {
 
   private mutating func readStringLiteral() throws(ParseError) -> String {
     at += 1
-    var text: [UInt8] = []
-    while at < bytes.count, bytes[at] != UInt8(ascii: "\"") {
-      if bytes[at] == UInt8(ascii: "\\"), at + 1 < bytes.count {
-        if bytes[at + 1] == UInt8(ascii: "/") {
-          text.append(UInt8(ascii: "/"))
-        } else {
-          text += [bytes[at], bytes[at + 1]]
-        }
-        at += 2
-      } else {
-        text.append(bytes[at])
-        at += 1
-      }
-    }
+    let start: Int = at
+    while at < bytes.count, bytes[at] != UInt8(ascii: "\"") { at += bytes[at] == UInt8(ascii: "\\") ? 2 : 1 }
     guard at < bytes.count else { throw ParseError(message: "Unexpected end of string") }
     at += 1
-    return String(decoding: BackslashEscapeDecoder.unescape(text).bytes, as: UTF8.self)
+    return AwkEscapes.string(Array(bytes[start..<at - 1]), isBusybox: isBusybox)
   }
 
   /// Reads a regex literal whose opening slash was already read as an operator token.
@@ -118,7 +110,7 @@ struct AwkLexer {
     at += 1
     try advanceToNextToken()
     do throws(PosixRegex.CompileError) {
-      return try PosixRegex(String(decoding: text, as: UTF8.self), isExtended: true)
+      return try AwkEscapes.regex(text)
     } catch {
       throw ParseError(message: "bad regex: \(error.message)")
     }

@@ -15,12 +15,12 @@ struct AwkParser {
   private var depth = 0
   private var joined = 0
 
-  static func parse(_ text: String) throws(ParseError) -> AwkProgram {
-    var reader = AwkParser(text)
+  static func parse(_ text: String, isBusybox: Bool) throws(ParseError) -> AwkProgram {
+    var reader = AwkParser(AwkLexer(text, isBusybox: isBusybox))
     return try reader.parseProgram()
   }
 
-  private init(_ text: String) { lexer = AwkLexer(text) }
+  private init(_ lexer: AwkLexer) { self.lexer = lexer }
 
   // MARK: Program
 

@@ -53,7 +53,7 @@ struct NFASimulation {
       switch program.steps[step] {
       case .single, .end, .again: break
       case .run, .open, .close, .mark, .moved: open.append((step + 1, start))
-      case .lineStart, .lineEnd, .wordStart, .wordEnd, .wordEdge:
+      case .lineStart, .lineEnd, .wordStart, .wordEnd, .wordEdge, .noWordEdge:
         if program.assertionHolds(program.steps[step], in: bytes, at: offset) { open.append((step + 1, start)) }
       case .split(let first, let second): open += [(first, start), (second, start)]
       case .jump(let target): open.append((target, start))

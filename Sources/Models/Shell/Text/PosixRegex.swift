@@ -25,7 +25,7 @@ package struct PosixRegex: Sendable {
     case byte(UInt8)
     case any
     case set([ClosedRange<UInt8>], isNegated: Bool)
-    case lineStart, lineEnd, wordStart, wordEnd, wordEdge
+    case lineStart, lineEnd, wordStart, wordEnd, wordEdge, noWordEdge
     case group(SyntaxNode, Int)
     case again(Int)
     case sequence([SyntaxNode])
@@ -36,9 +36,16 @@ package struct PosixRegex: Sendable {
   private let program: RegexProgram
   var groupCount: Int { program.groupCount }
 
-  /// Compiles a regular expression.
-  package init(_ text: String, isExtended: Bool, ignoresCase: Bool = false) throws(CompileError) {
-    var reader = RegexParser(bytes: Array(text.utf8), isExtended: isExtended)
+  /// Compiles a regular expression. With `hasPerlEscapes`, it knows `\d`, `\t` and the like, as Alpine's C library does.
+  package init(_ text: String, isExtended: Bool, ignoresCase: Bool = false, hasPerlEscapes: Bool = false)
+    throws(CompileError)
+  {
+    try self.init(
+      bytes: Array(text.utf8), isExtended: isExtended, ignoresCase: ignoresCase, hasPerlEscapes: hasPerlEscapes)
+  }
+
+  init(bytes: [UInt8], isExtended: Bool, ignoresCase: Bool = false, hasPerlEscapes: Bool = false) throws(CompileError) {
+    var reader = RegexParser(bytes: bytes, isExtended: isExtended, hasPerlEscapes: hasPerlEscapes)
     let root = try reader.parse()
     var program = RegexProgram(groupCount: reader.groupCount, ignoresCase: ignoresCase)
     program.wantsLongest = reader.hasAlternatives
@@ -93,6 +100,7 @@ package struct PosixRegex: Sendable {
 private struct RegexParser {
   let bytes: [UInt8]
   let isExtended: Bool
+  let hasPerlEscapes: Bool
   var at = 0
   var groupCount = 0
   var hasAlternatives = false
@@ -102,8 +110,9 @@ private struct RegexParser {
   /// The maximum nesting depth of groups.
   private static var maxDepth: Int { 100 }
 
-  init(bytes: [UInt8], isExtended: Bool) {
+  init(bytes: [UInt8], isExtended: Bool, hasPerlEscapes: Bool) {
     self.bytes = bytes
+    self.hasPerlEscapes = hasPerlEscapes
     self.isExtended = isExtended
   }
 
@@ -219,8 +228,12 @@ private struct RegexParser {
     case UInt8(ascii: "*") where isFirst && !isExtended: return .byte(byte)
     case UInt8(ascii: "\\"):
       guard at < bytes.count else { throw PosixRegex.CompileError(message: "Trailing backslash") }
+      if hasPerlEscapes, let decoded = CharacterEscapes.muslRegex.read(bytes, at: &at) { return .byte(decoded) }
       at += 1
-      if (49...57).contains(bytes[at - 1]) { hasBackReferences = true }
+      if (49...57).contains(bytes[at - 1]) {
+        if Int(bytes[at - 1] - 48) > groupCount { throw PosixRegex.CompileError(message: "Invalid back reference") }
+        hasBackReferences = true
+      }
       return syntaxNode(forEscapedByte: bytes[at - 1])
     default: return .byte(byte)
     }
@@ -236,8 +249,11 @@ private struct RegexParser {
     case UInt8(ascii: "b"): return .wordEdge
     case UInt8(ascii: "<"): return .wordStart
     case UInt8(ascii: ">"): return .wordEnd
-    case UInt8(ascii: "n"): return .byte(10)
-    case UInt8(ascii: "t"): return .byte(9)
+    case UInt8(ascii: "B"): return .noWordEdge
+    case UInt8(ascii: "d") where hasPerlEscapes: return .set([48...57], isNegated: false)
+    case UInt8(ascii: "D") where hasPerlEscapes: return .set([48...57], isNegated: true)
+    case UInt8(ascii: "`") where !hasPerlEscapes: return .lineStart
+    case UInt8(ascii: "'") where !hasPerlEscapes: return .lineEnd
     case UInt8(ascii: "1")...UInt8(ascii: "9"): return .again(Int(byte - 48))
     default: return .byte(byte)
     }

@@ -125,7 +125,7 @@ struct RegexMatcher {
       let start = offset
       while let width = program.matchLength(of: single, in: bytes, at: offset) { offset += width }
       if offset > start { choices.append(.run(step: step + 1, from: start, to: offset)) }
-    case .lineStart, .lineEnd, .wordStart, .wordEnd, .wordEdge:
+    case .lineStart, .lineEnd, .wordStart, .wordEnd, .wordEdge, .noWordEdge:
       guard program.assertionHolds(program.steps[step], in: bytes, at: offset) else { return false }
     case .open(let number):
       choices.append(.opened(number, opened[number]))
@@ -206,6 +206,7 @@ extension RegexProgram {
     case .lineEnd: offset == bytes.count
     case .wordStart: !isWordCharacter(at: offset - 1) && isWordCharacter(at: offset)
     case .wordEnd: isWordCharacter(at: offset - 1) && !isWordCharacter(at: offset)
+    case .noWordEdge: isWordCharacter(at: offset - 1) == isWordCharacter(at: offset)
     default: isWordCharacter(at: offset - 1) != isWordCharacter(at: offset)
     }
   }

@@ -13,7 +13,7 @@ struct RegexProgram: Sendable {
     case single(CharacterTest)
     /// A greedy repetition of a single-character test.
     case run(CharacterTest)
-    case lineStart, lineEnd, wordStart, wordEnd, wordEdge
+    case lineStart, lineEnd, wordStart, wordEnd, wordEdge, noWordEdge
     case open(Int)
     case close(Int)
     case again(Int)
@@ -76,6 +76,7 @@ struct RegexProgram: Sendable {
     case .wordStart: steps.append(.wordStart)
     case .wordEnd: steps.append(.wordEnd)
     case .wordEdge: steps.append(.wordEdge)
+    case .noWordEdge: steps.append(.noWordEdge)
     case .group(let inner, let number):
       steps.append(.open(number - 1))
       try compileNode(inner)
