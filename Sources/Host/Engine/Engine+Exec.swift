@@ -154,7 +154,7 @@ extension Engine {
     case .simulated:
       let setting = processStartOptions(for: exec, execNumber: number, at: now)
       let launch = try resolveCommandLine(
-        exec.spec.command, in: exec.host, workingDirectory: setting.directory, at: now)
+        exec.spec.command, in: exec.host, workingDirectory: setting.directory, isExec: true, at: now)
       memory.execs[existing: number].process = SimulatedProcess(launch, setting, at: now)
     }
   }

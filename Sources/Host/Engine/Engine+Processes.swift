@@ -194,7 +194,7 @@ extension Engine {
     let persona = persona(of: number).value
     if tryStartNodeAdminCommand(command, processID: external, for: owner, in: number) { return [] }
     if !persona.canRunAsExternalCommand(command.arguments) {
-      if isUnmodelledTool(command.arguments.first ?? "", in: number) {
+      if isUnmodelledTool(command.arguments.first ?? "", in: number, isExec: owner.isExec) {
         return answerUnmodelledCommand(command, named: name, processID: external, for: owner, in: number)
       }
       recordAbsentCommand(command.arguments.first ?? "", of: owner, in: number)

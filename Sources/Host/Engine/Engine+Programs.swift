@@ -96,8 +96,8 @@ extension Engine {
       return listeningCommandID(onPort: port, of: number)
     }
     // A single program serves all ports of a reverse proxy.
-    return findOrStartServer(
-      serviceIndex: loadedReverseProxyConfig(of: number) == nil ? index : 0, of: number, at: now, into: &out)
+    let isProxy: Bool = if case .site(let site) = serversAndWorkers(of: number)[index].server { site.proxy != nil } else { false }
+    return findOrStartServer(serviceIndex: isProxy ? 0 : index, of: number, at: now, into: &out)
   }
 
   /// Returns the index in `SimulatedRun.services` of the server that listens on a port; nil if none does.

@@ -90,6 +90,7 @@ extension Engine {
       return identity
     } catch {
       if !persona(of: containerNumber).value.hasKnownContents { return UserIdentity() }
+      if mayComeFromPackage(account: text, in: containerNumber) { return UserIdentity() }
       switch error {
       case .user(let name): throw .unknownUser(name)
       case .group(let name): throw .unknownGroup(name)
@@ -115,7 +116,7 @@ extension Engine {
   /// at the container's files.
   mutating func resolveCommandLine(
     _ commandLine: [String], in containerNumber: ContainerNumber, workingDirectory directory: String,
-    isMainProcess isMain: Bool = false,
+    isMainProcess isMain: Bool = false, isExec: Bool = false,
     at now: Instant
   ) throws(CommandLaunchError) -> ResolvedCommand {
     let own = disk.containers[existing: containerNumber].config.value.workingDirectory
@@ -140,6 +141,11 @@ extension Engine {
     checkInFiles(files, of: containerNumber, at: now)
     if let script {
       let path = FileTree.absolutePath(script, from: directory.isEmpty ? "/" : directory)
+      // Node's entrypoint takes a word for a script only if it is no command.
+      let isFirstWord: Bool = commandLine.count > 1 && commandLine[1] == script && persona.wrappers.contains(commandLine[0])
+      if isFirstWord, !files.exists(path), !script.hasSuffix("js"), mayBeInstalled(script, in: containerNumber) {
+        return .command(Array(commandLine.dropFirst()))
+      }
       return .program(persona.simulatedProgram(forMainScript: path, fileExists: files.exists(path)))
     }
     let environment = disk.containers[existing: containerNumber].config.value.env
@@ -157,12 +163,13 @@ extension Engine {
       commandLine = interpreter + [path] + commandLine.dropFirst()
       if let launch = try? persona.resolveCommand(commandLine, isMainProcess: isMain) { return launch }
     }
-    if isUnmodelledTool(commandLine.first ?? "", in: containerNumber) { return .command(commandLine) }
     // The image's own tools are no files, and are known by their absolute paths.
     if case .noSuchFile(let path) = refusal, path == commandLine.first, !path.hasPrefix("/") {
       commandLine[0] = FileTree.absolutePath(path, from: directory.isEmpty ? "/" : directory)
       if let launch = try? persona.resolveCommand(commandLine, isMainProcess: isMain) { return launch }
     }
+    let unwrapped: [String] = persona.commandLineAfterEntrypoint(commandLine)
+    if isUnmodelledTool(unwrapped.first ?? "", in: containerNumber, isExec: isExec) { return .command(unwrapped) }
     throw refusal
   }
 }

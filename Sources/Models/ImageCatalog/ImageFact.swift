@@ -155,6 +155,7 @@ struct ImageFact: Sendable {
   static func onBuild(_ instructions: String...) -> Self { Self { $0.model.triggers = instructions } }
   static func workingDirectory(_ path: String) -> Self { Self { $0.model.workingDirectory = path } }
   static func file(_ path: String, _ text: String = "") -> Self { Self { $0.model.files.append((path, text)) } }
+  static func emptyFolder(_ path: String) -> Self { Self { $0.model.folders.append(path) } }
   static func program(_ names: String...) -> Self { Self { $0.model.programs = names } }
   static func script(_ script: ImageModel.Script) -> Self { Self { $0.model.script = script } }
   static func startChecks(_ checks: ImageModel.StartChecks) -> Self { Self { $0.model.startChecks = checks } }

@@ -37,6 +37,8 @@ public struct ImageModel: Sendable {
   public internal(set) var triggers: [String] = []
   /// Files of the image on which users' build steps count.
   public internal(set) var files: [(path: String, text: String)] = []
+  /// Empty folders of the image into which users' start scripts write.
+  public internal(set) var folders: [String] = []
   /// The names of the main program.
   public internal(set) var programs: [String] = []
   public internal(set) var script: Script?

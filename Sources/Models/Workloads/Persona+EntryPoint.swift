@@ -25,7 +25,7 @@ extension Persona {
 
   /// Returns the command line that actually runs: entrypoint wrapper scripts are removed, and the image's main program
   /// is prepended if the entrypoint script would prepend it.
-  func commandLineAfterEntrypoint(_ commandLine: [String]) -> [String] {
+  public func commandLineAfterEntrypoint(_ commandLine: [String]) -> [String] {
     var rest = commandLine[...]
     // A wrapper ends in `exec "$@"`. Without arguments, or with only options, it runs the image's main program.
     while rest.count > 1, let first = rest.first, wrappers.contains(first) {

@@ -18,6 +18,9 @@ extension Persona {
     if !config.workingDirectory.isEmpty {
       try? tree.makeDirectory(config.workingDirectory, createsParents: true, at: .zero)
     }
+    for folder in hasDetailedFiles ? catalogModel?.folders ?? [] : [] {
+      try? tree.makeDirectory(folder, createsParents: true, at: .zero)
+    }
     if hasDetailedFiles { addRealisticOwnersAndConfigFiles(&tree) }
     return tree
   }

@@ -31,7 +31,7 @@ extension Persona {
 
   /// Returns the services that run a reverse proxy with this configuration: one for each listening port, and one
   /// without a port. The portless service makes the proxy start before its first request arrives. All of them run the
-  /// same server.
+  /// same server, except that of an admin API.
   public func reverseProxyServices(for config: ProxyConfig, isFromConfigReload isReloaded: Bool)
     -> [ContainerServiceDefinition]
   {
@@ -40,6 +40,7 @@ extension Persona {
     site.isReloaded = isReloaded
     site.log = config.logsRequests ? site.log : nil
     site.bodyLimit = 64 << 20
-    return ([nil] + config.ports).map { ContainerServiceDefinition($0, .site(site)) }
+    let admin: [ContainerServiceDefinition] = config.admin.map { [ContainerServiceDefinition($0.port, $0.server)] } ?? []
+    return ([nil] + config.ports).map { ContainerServiceDefinition($0, .site(site)) } + admin
   }
 }

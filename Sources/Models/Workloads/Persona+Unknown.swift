@@ -64,7 +64,7 @@ extension Persona {
   public func simulatedProgram(forMainScript path: String, fileExists: Bool) -> Shared<SimulatedProgram> {
     if fileExists { return fallbackProgram }
     let text = "can't open file '\(path)': [Errno 2] No such file or directory"
-    return Shared(SimulatedProgram(prologue: [.writeError(text)], ending: .exit(2), onStop: .none))
+    return Shared(SimulatedProgram(prologue: [.missFile(path), .writeError(text)], ending: .exit(2), onStop: .none))
   }
 
   /// Returns the simulated program for a command that runs a script with an interpreter, such as `python app.py`. The

@@ -346,6 +346,7 @@ public struct SimulatedProcess: Sendable {
       commands[0].programs[existing: id].runDueSteps(upTo: now, hostname: hostname, into: &out)
       for case .checkProxy(let reloads) in out.actions { outbox.post(.checkProxy(reloads: reloads)) }
       for case .gap(let gap) in out.actions { outbox.post(.gap(gap)) }
+      for case .missedFile(let path, _) in out.actions { outbox.post(.missedFile(path, isTested: false)) }
       let shellInputs = forwardProgramActionsToShell(out, ofProgram: id)
       if !shellInputs.isEmpty { return shellInputs }
     }

@@ -13,6 +13,8 @@ public enum SimulatedProgramStep: Hashable, Sendable {
   case checkProxy(reloads: Bool)
   /// Reports that the program only stands in for the real one.
   case gap(Gap)
+  /// Reports that the program needs a file which the container lacks.
+  case missFile(String)
 }
 
 /// The steps that a simulated program performs. The startup steps (`prologue`) run first. The repeating steps
@@ -181,6 +183,7 @@ public struct RunningSimulatedProgram: Sendable {
     case .pause(let duration): nextDeadline = now + duration
     case .checkProxy(let reloads): out.post(.checkProxy(reloads: reloads))
     case .gap(let gap): out.post(.gap(gap))
+    case .missFile(let path): out.post(.missedFile(path, isTested: false))
     }
   }
 

@@ -58,6 +58,13 @@ extension Persona {
     }
   }
 
+  /// Returns whether a command's first word names a tool that the lab implements, such as `curl` or `bash`.
+  public static func isWellKnownTool(_ word: String) -> Bool {
+    let name: String = LocallyBuiltImage.baseName(word)
+    if interpreters.contains(name) { return false }
+    return StandardToolSet.isStandard(name) || ["curl", "dig", "ss"].contains(name)
+  }
+
   /// The optional applets that the image lacks.
   var uninstalledApplets: [String] { StandardToolSet.optionalApplets.filter { !hasTool(named: $0) } }
 

@@ -161,7 +161,7 @@ enum TutorialProgramMatcher {
         switch step {
         case .print(let line): .print(line.replacing(String(old), with: String(port)))
         case .writeError(let line): .writeError(line.replacing(String(old), with: String(port)))
-        case .pause, .checkProxy, .gap: step
+        case .pause, .checkProxy, .gap, .missFile: step
         }
       }
       var binary = binary

@@ -219,7 +219,7 @@ import Workloads
     let said =
       switch step {
       case .print(let text), .writeError(let text): text;
-      case .checkProxy, .pause, .gap: ""
+      case .checkProxy, .pause, .gap, .missFile: ""
       }
     #expect(said.hasPrefix(text))
   }

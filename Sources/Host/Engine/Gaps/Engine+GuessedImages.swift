@@ -1,4 +1,5 @@
 import EngineTypes
+import Shell
 import SimBase
 import SimServers
 import Workloads
@@ -44,7 +45,12 @@ extension Engine {
       memory.running[existing: containerNumber].simulated?.services = []
       memory.running[existing: containerNumber].simulated?.substitutions.startReason = error.trimmed()
     } else if loadedReverseProxyConfig(of: containerNumber) != nil {
-      let hasFiles = !container.mounts.isEmpty || memory.injectedFiles[containerNumber]?.isEmpty == false
+      let paths: [String] = lookUpPersonaReadOnly(of: containerNumber).proxyKind?.usualPaths ?? []
+      let isMounted: Bool = container.mounts.contains { mount in
+        let target: String = FileTree.normalizedPath(mount.target) + "/"
+        return paths.contains { target.hasPrefix($0 + "/") || $0.hasPrefix(target) }
+      }
+      let hasFiles: Bool = isMounted || memory.injectedFiles[containerNumber]?.isEmpty == false
       if hasFiles || !runsDefaultCommand(containerNumber) { return }
     }
     memory.running[existing: containerNumber].simulated?.services.addFallbackHTTPServers(on: [Self.anyPort])

@@ -113,9 +113,12 @@ extension Engine {
       }
     }
     // A script's or a health check's question about a file has an answer either way.
-    guard isInStartScript || owner.isExec, realImageMayHave(path, in: containerNumber) else { return }
+    guard !isTested || owner.isExec, realImageMayHave(path, in: containerNumber) else { return }
     report(Gap(.unknownFiles, reason), of: owner, in: containerNumber)
-    updateScriptGaps(of: owner) { $0.first = $0.first ?? reason }
+    updateScriptGaps(of: owner) { gaps in
+      gaps.first = gaps.first ?? reason
+      if owner == .probe(containerNumber) { gaps.examined = gaps.examined ?? reason }
+    }
   }
 
   /// Starts a simulated server in place of a main process that exited because the simulator lacks a feature. Returns
@@ -133,12 +136,7 @@ extension Engine {
       replaceMainProcessWithServer(of: containerNumber, reason: gap, at: now)
       return true
     }
-    // An interpreter's model serves if its script is there.
-    let absentScript: String? =
-      code == 2 ? lookUpPersonaReadOnly(of: containerNumber).scriptArgument(in: commandLine) : nil
-    let missing: String? =
-      memory.running[existing: containerNumber].simulated?.substitutions.firstMissingFeature
-      ?? absentScript.map { "the lab does not know whether its image has \($0)" }
+    let missing: String? = memory.running[existing: containerNumber].simulated?.substitutions.firstMissingFeature
     guard
       let reason = missing ?? placeholderScriptMessage(for: commandLine, in: containerNumber)
         ?? Self.launchFailureReason(forExitCode: code) ?? capturedRunningReason(of: containerNumber)

@@ -44,6 +44,22 @@ extension Engine {
     return isNodeContainer(number) || !knowsContents(of: number) || hasPackages(number)
   }
 
+  /// Returns whether an installer or a build step that the lab has skipped may have supplied a command. A system's
+  /// well-known tool is there only if its package was named.
+  mutating func mayBeInstalled(_ word: String, in number: ContainerNumber) -> Bool {
+    guard hasPackages(number), !isNodeContainer(number), !Persona.isWellKnownTool(word) else { return false }
+    return realImageMayHave(command: word, in: number)
+  }
+
+  /// Returns whether a server's package may have made a user, as `postgresql` makes `postgres`.
+  func mayComeFromPackage(account: String, in number: ContainerNumber) -> Bool {
+    let name: Substring = account.prefix { $0 != ":" }
+    let installers: [SkippedCommand] = skippedCommands(in: number).filter {
+      ["apk", "apt", "apt-get", "dnf", "yum"].contains($0.program)
+    }
+    return name.count > 3 && installers.contains { $0.operands.dropFirst().contains { $0.hasPrefix(name) } }
+  }
+
   private func knowsContents(of number: ContainerNumber) -> Bool {
     disk.images[disk.containers[existing: number].image].map(knowsContents(of:)) ?? true
   }

@@ -26,10 +26,13 @@ struct ScriptGaps: Sendable {
 /// A start script goes on without a program that the lab lacks, and a stand-in serves if the script then fails. A health
 /// check that a gap may have failed passes while the server serves. All of this is reported.
 extension Engine {
-  /// Returns whether a command's first word names a program of the real image that the lab does not model. A node
-  /// answers such a command with a hint instead.
-  mutating func isUnmodelledTool(_ word: String, in containerNumber: ContainerNumber) -> Bool {
-    !isNodeContainer(containerNumber) && persona(of: containerNumber).value.hasUnmodelledTool(invokedAs: word)
+  /// Returns whether a command's first word names a program that the lab does not model, and that the real image has or
+  /// may have. A node answers such a command with a hint instead. A user at `docker exec` gets Docker's answer, unless
+  /// the program is certainly there.
+  mutating func isUnmodelledTool(_ word: String, in containerNumber: ContainerNumber, isExec: Bool) -> Bool {
+    if isNodeContainer(containerNumber) { return false }
+    if persona(of: containerNumber).value.hasUnmodelledTool(invokedAs: word) { return true }
+    return !isExec && mayBeInstalled(word, in: containerNumber)
   }
 
   /// Ends a command whose program the lab knows by its name only.
@@ -37,7 +40,10 @@ extension Engine {
     _ command: ExternalCommand, named name: String, processID: ExternalProcessID, for owner: ContainerProcessKey,
     in containerNumber: ContainerNumber
   ) -> [ProcessInput] {
-    let reason = "\(name) is not modelled"
+    let persona: Persona = persona(of: containerNumber).value
+    let isCertain: Bool =
+      persona.canRunAsExternalCommand(command.arguments) || persona.hasUnmodelledTool(invokedAs: command.arguments[0])
+    let reason: String = isCertain ? "\(name) is not modelled" : "the lab does not know whether it has \(name)"
     recordMissingTool(
       reason, of: owner, in: containerNumber, isResultExamined: command.isResultExamined,
       isInLoopCondition: command.isInLoopCondition)
@@ -45,12 +51,17 @@ extension Engine {
     if owner == .probe(containerNumber) { return [.ended(processID, seemsHealthy(containerNumber) ? 0 : 1)] }
     if owner == .main(containerNumber) {
       if command.isLast { updateScriptGaps(of: owner) { $0.endedScript = true } }
-      if goesOn(without: command, in: containerNumber) {
+      let isJob: Bool = disk.containers[existing: containerNumber].task?.value.isJob == true
+      if isJob && !isCertain || goesOn(without: command, in: containerNumber) {
         let text = Persona.skippedStepMessage(tool: name) + "\n"
         return [.wrote(processID, .error, Array(text.utf8)), .ended(processID, 0)]
       }
     }
     let advice: String = conversionAdvice(in: containerNumber)
+    guard isCertain else {
+      let text: String = "\(name): not found, but a step that the lab has skipped may have installed it\(advice)\n"
+      return [.wrote(processID, .error, Array(text.utf8)), .ended(processID, 127)]
+    }
     let text =
       ["nano", "vi", "vim"].contains(name)
       ? "\(name): editors are not simulated here; use `cat >FILE <<EOF` or `sed -i`, or edit the file outside and `docker cp` it\n"

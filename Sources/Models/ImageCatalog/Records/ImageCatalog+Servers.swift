@@ -14,7 +14,8 @@ extension ImageCatalog {
       .tags("alpine stable-alpine mainline-alpine", .layers(on: .alpine, ["nginx alpine": 44_200_000])),
       .entrypoint("/docker-entrypoint.sh"), .command("nginx", "-g", "daemon off;"), .program("nginx"),
       .starts(printing: "/docker-entrypoint.sh: Configuration complete; ready for start up"), .serves(.nginx, on: 80),
-      .extraTools("curl"), .ownTools("envsubst nginx-debug"), .account("nginx", 101, home: "/var/cache/nginx")),
+      .extraTools("curl"), .ownTools("envsubst nginx-debug"), .account("nginx", 101, home: "/var/cache/nginx"),
+      .emptyFolder("/docker-entrypoint.d")),
     Record(
       "httpd", dockerfile: "docker-library/httpd", .ports(80), .stopSignal("SIGWINCH"),
       .layers(on: .debian, ["httpd 2.4": 69_300_000]), .releases(upTo: 2, 4),

@@ -14,6 +14,7 @@ extension ImageCatalog {
     .latest("18"), .ports(5432), .stopSignal("SIGINT"), .dataVolumes("/var/lib/postgresql"),
     .movesData(by: "PGDATA", usually: "/var/lib/postgresql/*/docker"),
     .before([18], .dataVolumes("/var/lib/postgresql/data"), .movesData(by: "PGDATA")))
+  private static let initScripts: ImageFact = .emptyFolder("/docker-entrypoint-initdb.d")
   private static let patroni: ImageFact = .cluster(.one, when: "PATRONI_*")
 
   /// The model of an official database image.
@@ -30,7 +31,7 @@ extension ImageCatalog {
     Record(
       "postgres", dockerfile: "docker-library/postgres", postgresConfig, .role(.database),
       patroni, .layers(on: .debian, ["postgres 18": 360_000_000]), .releases(upTo: 19),
-      server("postgres", on: 5432, .rows), .implies("postgres"), .startChecks(.postgres),
+      server("postgres", on: 5432, .rows), .implies("postgres"), .startChecks(.postgres), initScripts,
       .account("postgres", 999, home: "/var/lib/postgresql"),
       .ownTools(
         """
@@ -67,13 +68,13 @@ extension ImageCatalog {
       .before([8, 0, 29], .amd64Only), .role(.database), .startup(8), .movesData(by: "--datadir"),
       .cluster(.majority, when: "*gcomm://*", "--*group*replication*group*seeds*"), replica,
       .layers(on: .otherLinux, ["oracle linux 9": 118_000_000, "mysql 9": 680_000_000]), .releases(upTo: 10),
-      server("mysqld", on: 3306), .implies("mysqld"), .startChecks(.mysql),
+      server("mysqld", on: 3306), .implies("mysqld"), .startChecks(.mysql), initScripts,
       .account("mysql", 999, home: "/var/lib/mysql"),
       .ownTools("gosu my_print_defaults mysql mysql_config mysql_tzinfo_to_sql mysqladmin mysqldump mysqlpump mysqlsh")),
     Record(
       "mariadb", dockerfile: "MariaDB/mariadb-docker", .like("mysql"), .ports(3306), .dataVolumes("/var/lib/mysql"),
       replica, .layers(on: .otherLinux, ["ubuntu 24.04": 78_100_000, "mariadb": 252_000_000]), .releases(upTo: 13),
-      server("mariadbd", on: 3306), .program("mariadbd", "mysqld"), .implies("mariadbd"), .startChecks(.mariadb),
+      server("mariadbd", on: 3306), .program("mariadbd", "mysqld"), .implies("mariadbd"), .startChecks(.mariadb), initScripts,
       .ownTools(
         """
         gosu healthcheck.sh mariabackup mariadb mariadb-admin mariadb-backup mariadb-binlog mariadb-check mariadb-dump
@@ -124,7 +125,7 @@ extension ImageCatalog {
       "mongo", dockerfile: "docker-library/mongo", .ports(27017), .dataVolumes("/data/db", "/data/configdb"),
       .role(.database), .cluster(.majority, when: "--replSet*", "* --replSet*", "MONGODB_REPLICA_SET_MODE=*"),
       .layers(on: .otherLinux, ["ubuntu 24.04": 78_100_000, "mongo 8": 790_000_000]), .releases(upTo: 9),
-      server("mongod", on: 27017), .implies("mongod"), .startChecks(.mongo), .movesData(by: "--dbpath"),
+      server("mongod", on: 27017), .implies("mongod"), .startChecks(.mongo), initScripts, .movesData(by: "--dbpath"),
       .ownTools("bsondump gosu mongo mongodump mongoexport mongofiles mongoimport mongorestore mongos mongosh"),
       .ownTools("mongostat mongotop")),
     Record("mongodb/mongodb-community-server", .fork(of: "mongo"), .ports(27017)),

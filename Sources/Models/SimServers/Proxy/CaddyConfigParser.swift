@@ -55,7 +55,9 @@ struct CaddyConfigParser {
       rest = (assumesValidClients ? expanded : written).map(\.tokens)[...]
     } catch { return ProxyConfig(.caddy, error: "Error: adapting config using caddyfile: " + error.text) }
     let redirects = !rest.contains { [["auto_https", "off"], ["auto_https", "disable_redirects"]].contains($0) }
-    var sites = parseBlock(from: &rest, depth: 0).filter { !$0.tokens.isEmpty && !$0.tokens[0].hasPrefix("(") }
+    let blocks: [CaddyfileLine] = parseBlock(from: &rest, depth: 0)
+    let adminOption: CaddyfileLine? = blocks.first { $0.tokens.isEmpty }?.block.first { $0.tokens.first == "admin" }
+    var sites = blocks.filter { !$0.tokens.isEmpty && !$0.tokens[0].hasPrefix("(") }
     // A single site needs no braces.
     if let first = sites.first, first.block.isEmpty {
       sites = [CaddyfileLine(tokens: first.tokens, block: Array(sites.dropFirst()))]
@@ -70,6 +72,11 @@ struct CaddyConfigParser {
     }
     // Caddy also redirects requests for unknown hosts.
     if reader.hasTLSSite, redirects { reader.config.addRoute(ProxyRoute(port: 80, action: toHTTPS)) }
+    // `caddy reverse-proxy` switches the admin API off.
+    if !context.arguments.contains("reverse-proxy") {
+      let address: String? = adminOption?.tokens.dropFirst().first ?? context.environmentVariable("CADDY_ADMIN")
+      reader.config.admin = CaddyAdminEndpoint(address: address)
+    }
     return reader.config
   }
 

@@ -45,7 +45,8 @@ public enum ReverseProxyKind: Hashable, Sendable {
 
   var isTraefik2: Bool { if case .traefik(major: 2, _) = self { true } else { false } }
 
-  private var usualPaths: [String] {
+  /// The files and folders in which the proxy usually has its configuration.
+  public var usualPaths: [String] {
     switch self {
     case .nginx: ["", "/conf.d", "/templates", "/sites-enabled"].map { "/etc/nginx" + $0 }
     case .haproxy: ["/usr/local/etc/haproxy", "/etc/haproxy"]
@@ -73,6 +74,8 @@ public struct ProxyConfig: Hashable, Sendable {
   var discovery: TraefikSwarmProvider?
   /// The settings of Traefik's providers as flags in lower case, also if a file or a variable gives them.
   public internal(set) var providerFlags: [String] = []
+  /// Caddy's admin API; nil if it is off.
+  public internal(set) var admin: CaddyAdminEndpoint?
   public internal(set) var logsRequests: Bool = false
   /// The error message with which the proxy refuses to start, if any.
   public internal(set) var error: String?
