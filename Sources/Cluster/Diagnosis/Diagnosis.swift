@@ -46,6 +46,7 @@ package struct Diagnosis {
     examineUpdate(of: service)
     examineReplicaCount(of: service)
     examineUnpushedImage(of: service)
+    examineGatheredTasks(of: service)
     examineLastReplacement(in: service)
     offerRollbacksOfSlips(in: service)
   }

@@ -3,6 +3,7 @@ import Engine
 import EngineTypes
 import SimBase
 import SimKernel
+import SimSockets
 import Simulation
 import SwarmModel
 import SwarmNode
@@ -69,7 +70,10 @@ final class LabExaminer {
   /// `isOfInterest` says so.
   func diagnose(since start: Instant? = nil, isOfInterest: (String) -> Bool) -> Diagnosis {
     if let start { evidence.historyStart = Self.date(start) }
-    if evidence.source == .lab { observeLoopbackPorts() }
+    if evidence.source == .lab {
+      observeLoopbackPorts()
+      observeBindSources()
+    }
     if evidence.source == .lab, copy.world.canBeCopied {
       evidence.canSendRequests = true
       observeListeningPorts()
@@ -235,6 +239,35 @@ final class LabExaminer {
     }
   }
 
+  private func observeBindSources() {
+    for (serviceIndex, service) in evidence.services.enumerated() {
+      for (index, task) in service.tasks.enumerated() where task.lackedBindSource {
+        // Only a real machine itself knows its folders.
+        guard let host = task.node.flatMap(copy.world.host(named:)), !copy.world.usesRealMachine(host) else { continue }
+        evidence.services[serviceIndex].tasks[index].stillLacksBindSource = !service.bindSources.allSatisfy {
+          copy.world[host].engine.hasBindSource($0)
+        }
+      }
+    }
+  }
+
+  /// Follows a request that has got a server's error, and returns the call on its way that a task has refused.
+  private func refusedCall(behind request: ObservedRequest) -> ObservedRequest.RefusedCall? {
+    guard case .answered(status: 500...) = request.outcome, let host = copy.world.host(named: request.node) else {
+      return nil
+    }
+    var trial: Simulation = copy
+    _ = trial.runCommand(request.command, at: .node(host), deadline: trial.now + .seconds(6), isFollowed: true)
+    var isToItself: Bool = false
+    for hop in trial.world.followedHops where hop.depth > 0 {
+      if case .call(let address) = hop.step { isToItself = address.ip.isLoopback }
+      guard case .containerPort(let port) = hop.step, case .notListening? = hop.failure, let callee = hop.place.service
+      else { continue }
+      return ObservedRequest.RefusedCall(callee: callee, port: port, isToItself: isToItself)
+    }
+    return nil
+  }
+
   private func observeListeningPorts() {
     for service in evidence.services.indices {
       for (index, task) in evidence.services[service].tasks.enumerated() where task.isWanted {
@@ -275,6 +308,7 @@ final class LabExaminer {
       // A proxy speaks HTTP, so its silence is a failure.
       requests[index].outcome = requests[index].proxy != nil && result.isSilent ? .timedOut : result.outcome
       requests[index].output = result.excerpt
+      requests[index].refusedCall = refusedCall(behind: requests[index])
     }
     // The lab answers 501 where it does not model a program's configuration.
     let isUnmodelled: (ObservedRequest) -> Bool = { [evidence] in

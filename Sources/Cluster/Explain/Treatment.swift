@@ -54,6 +54,10 @@ struct Treatment {
       outlook = "It takes too long to try every remedy in a copy of \(place); none that was tried has helped."
     case .nothing:
       outlook = "In a copy of \(place), neither waiting \(goal.settlingTime.seconds) s nor a known command has helped."
+      let manual: [Remedy] = goal.findings.remedies.filter { $0.manualStep != nil && !$0.commands.isEmpty }
+      guard let first = manual.first else { break }
+      suggestions.insert(first, at: 0)
+      outlook += " The copy could not take the step that is yours."
     }
   }
 

@@ -62,6 +62,8 @@ extension Engine {
     }
   }
 
+  package func hasBindSource(_ path: String) -> Bool { disk.hostPathExists(path) }
+
   /// Mounts secret and config files into a container. Call this before the container starts.
   public mutating func mountSecretsAndConfigs(_ files: [SecretOrConfigFile], into id: ContainerID) {
     if let number = disk.numbers[id], !files.isEmpty { memory.injectedFiles[number] = files }

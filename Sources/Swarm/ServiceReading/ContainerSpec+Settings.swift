@@ -44,7 +44,7 @@ extension ContainerSpec {
   var injectedPaths: [String] { configs.compactMap(\.file?.name).map { cleanPath("/" + $0) } + secretsByPath.keys }
 
   /// What the catalogue knows of the image.
-  var profile: ImageProfile? {
+  package var profile: ImageProfile? {
     (try? ImageReference(image)).flatMap { ImageCatalog.profile(for: $0, settings: args + env) }
   }
 

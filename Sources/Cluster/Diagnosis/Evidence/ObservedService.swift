@@ -17,8 +17,10 @@ package struct ObservedService {
 
   package let id: String
   package let name: String
-  let spec: ServiceSpec
-  let container: ContainerSpec
+  private(set) var spec: ServiceSpec
+  private(set) var container: ContainerSpec
+  /// False for an earlier version in a capture, which has only the present spec.
+  private(set) var isSpecKnown: Bool = true
   let update: Update?
   let updatedAt: Timestamp
   let hasPreviousSpec: Bool
@@ -48,9 +50,9 @@ package struct ObservedService {
   /// What nodes say of the volumes that it names without a driver.
   var volumes: [Volume] = []
   /// What the catalogue knows of its image.
-  let profile: ImageProfile?
+  private(set) var profile: ImageProfile?
   let lifetime: ServiceLifetime
-  let calledAddresses: [(variable: String, address: NamedAddress)]
+  private(set) var calledAddresses: [(variable: String, address: NamedAddress)]
 
   struct Volume {
     let name: String
@@ -71,8 +73,7 @@ package struct ObservedService {
     id = json["ID"].string ?? ""
     name = spec.name
     container = spec.task.container ?? ContainerSpec()
-    let settings = container.args + container.env
-    profile = (try? ImageReference(container.image)).flatMap { ImageCatalog.profile(for: $0, settings: settings) }
+    profile = container.profile
     lifetime = ServiceLifetime(of: spec)
     calledAddresses = container.calledAddresses
     update = Self.decodeUpdate(json["UpdateStatus"])
@@ -93,6 +94,24 @@ package struct ObservedService {
     self.tasks.sort { ($0.createdAt, $0.id) > ($1.createdAt, $1.id) }
   }
 
+  /// Returns the service as it was when it made a task. The tasks of that version are then the current ones.
+  func version(of task: ObservedTask) -> ObservedService {
+    if task.isCurrent { return self }
+    var earlier: ObservedService = self
+    earlier.isSpecKnown = !task.earlierSpec.isNull
+    if earlier.isSpecKnown {
+      earlier.spec.task = ServiceSpec(examining: ["Name": .string(name), "TaskTemplate": task.earlierSpec]).task
+      earlier.container = earlier.spec.task.container ?? ContainerSpec()
+      earlier.profile = earlier.container.profile
+      earlier.calledAddresses = earlier.container.calledAddresses
+    }
+    if task.image != container.image { earlier.imageConfig = .null }
+    for index in tasks.indices { earlier.tasks[index].isCurrent = tasks[index].hasVersion(of: task) }
+    return earlier
+  }
+
+  package var bindSources: [String] { container.mounts.filter { $0.kind == .bind }.map(\.source) }
+
   package var firstTargetPort: UInt16? {
     ports.first { $0.protocol == .tcp }.flatMap { UInt16(exactly: $0.targetPort) }
   }
@@ -105,6 +124,7 @@ package struct ObservedService {
 
   /// Its own health check, completed by that of its image. Nil if neither is known to have one.
   var healthCheck: HealthConfig? {
+    guard isSpecKnown else { return nil }
     var check = container.healthcheck ?? HealthConfig()
     let inherited = imageConfig["Healthcheck"]
     if check.test.isEmpty { check.test = inherited["Test"].elements.compactMap(\.string) }

@@ -11,12 +11,17 @@ package struct ObservedTask {
     let isUnhealthy: Bool
     /// The output of the last health check, if that failed.
     let healthOutput: String?
+    /// Whether as many checks have failed in a row as make Swarm stop it.
+    let hasUsedUpRetries: Bool
 
     package init(inspected json: JSON) {
       isOOMKilled = json["State"]["OOMKilled"] == true
       isUnhealthy = json["State"]["Health"]["Status"] == "unhealthy"
       let last = json["State"]["Health"]["Log"].elements.last
       healthOutput = last?["ExitCode"] == 0 ? nil : last?["Output"].string?.trimmed()
+      let retries: Int64 = json["Config"]["Healthcheck"]["Retries"].int ?? 0
+      let streak: Int64 = json["State"]["Health"]["FailingStreak"].int ?? 0
+      hasUsedUpRetries = streak >= (retries > 0 ? retries : 3)
     }
   }
 
@@ -36,7 +41,9 @@ package struct ObservedTask {
   let endedWhileStarting: Bool
   let image: String
   /// Whether it has the service's present spec.
-  let isCurrent: Bool
+  var isCurrent: Bool
+  /// Its own spec, if that is not the service's present one. It is null otherwise, and in a capture.
+  let earlierSpec: JSON
   let createdAt: Timestamp
   /// When it got its state.
   let changedAt: Timestamp
@@ -52,10 +59,16 @@ package struct ObservedTask {
   package var loopbackPorts: [UInt16] = []
   /// A port on which it accepts a request and gives no answer.
   package var silentPort: UInt16?
+  /// For a task that lacked a bind source: whether its node still lacks one. Only a lab knows.
+  package var stillLacksBindSource: Bool?
 
   var shortContainerID: String { String((containerID ?? "CONTAINER").prefix(12)) }
   package var isWanted: Bool { desiredState <= .complete }
   package var isRunning: Bool { isWanted && state == .running }
+
+  package var lackedBindSource: Bool { failure?.kind == .bindSourceMissing }
+
+  func hasVersion(of other: ObservedTask) -> Bool { isCurrent == other.isCurrent && earlierSpec == other.earlierSpec }
 
   private static let specFields: [String] = [
     "ContainerSpec", "ForceUpdate", "LogDriver", "Networks", "Placement", "Resources", "RestartPolicy",
@@ -77,6 +90,7 @@ package struct ObservedTask {
     endedWhileStarting = status["Message"] == "starting"
     image = spec["ContainerSpec"]["Image"].string ?? ""
     isCurrent = isCaptured ? json["OutdatedFields"].isNull : Self.specFields.allSatisfy { spec[$0] == template[$0] }
+    earlierSpec = isCurrent || isCaptured ? .null : spec
 
     // The status has the node's time. It was stored between two times of the leader.
     createdAt = json["CreatedAt"].timestamp ?? .distantPast

@@ -93,6 +93,20 @@ package struct ObservedRequest {
     case timedOut
   }
 
+  /// A connection to a port on which a task does not listen.
+  package struct RefusedCall {
+    let callee: String
+    let port: UInt16
+    /// Whether the task has called a loopback address.
+    let isToItself: Bool
+
+    package init(callee: String, port: UInt16, isToItself: Bool) {
+      self.isToItself = isToItself
+      self.callee = callee
+      self.port = port
+    }
+  }
+
   /// The service that should answer.
   package let service: String
   /// The proxy through which the request goes; nil if the service publishes the port itself.
@@ -105,6 +119,8 @@ package struct ObservedRequest {
   package var outcome: Outcome?
   /// The status line or curl's error, and a body that has only one line.
   package var output: [String] = []
+  /// The call that has failed behind a server's error.
+  package var refusedCall: RefusedCall?
 }
 
 /// An open connection through a service's virtual IP that has carried nothing for longer than IPVS remembers it.

@@ -137,10 +137,12 @@ extension Diagnosis {
 extension ObservedService {
   /// The folders in which the catalogue knows the image to keep data that must last.
   fileprivate var dataFolders: [String] {
-    guard let application = profile?.application, application.state == .data, profile?.match != .similar else {
-      return []
+    guard let application = profile?.application, profile?.match != .similar else { return [] }
+    let settings: [String] = container.settings + [(container.command + container.args).joined(separator: " ")]
+    let isDurable: Bool = application.durableSettings.contains { pattern in
+      settings.contains { $0.matches(wildcard: pattern) }
     }
-    return DataReader(container, known: application).folders
+    return application.state == .data || isDurable ? DataReader(container, known: application).folders : []
   }
 }
 

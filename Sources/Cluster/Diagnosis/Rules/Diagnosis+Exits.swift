@@ -47,7 +47,8 @@ extension Diagnosis {
       return group.finding(
         .unhealthy, "\(message) \(deadlock)", quotes: quotes, remedies: [advice, service.uncheckedRemedy])
     }
-    guard let hint = LogHint(Self.lastError(in: group.sample.log), of: service) else {
+    let dataHint: LogHint? = LogHint.misplacedDataHint(group.sample.log.map(\.text))
+    guard let hint = dataHint ?? LogHint(Self.lastError(in: group.sample.log), of: service) else {
       if !lines.isEmpty { message += " Its last log lines should say why." }
       return group.finding(.nonZeroExit, message, quotes: quotes)
     }
@@ -103,6 +104,9 @@ extension Diagnosis {
     if proof == nil, !inspected.isEmpty {
       let message = "\(killed) with SIGKILL by someone or something on the node, or ended with the code 137."
       return group.finding(.killed, message, quotes: [check])
+    }
+    guard service.isSpecKnown else {
+      return group.finding(.killed, "\(killed) with SIGKILL, perhaps at a memory limit of that version.", quotes: [check])
     }
     guard limit > 0 else {
       let message = "\(killed)\(proof == nil ? " with SIGKILL, perhaps" : "") because the node ran out of memory."

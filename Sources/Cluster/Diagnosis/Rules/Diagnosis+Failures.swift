@@ -3,8 +3,9 @@ import ServiceReading
 import SimBase
 import SwarmModel
 
-/// Tasks of one service that have ended in the same way.
+/// Tasks of one version of a service that have ended in the same way.
 struct FailureGroup {
+  /// The service in that version.
   let service: ObservedService
   let failure: TaskFailure
   /// The newest first.
@@ -85,11 +86,12 @@ extension Diagnosis {
   }
 
   func groups(of tasks: [ObservedTask], in service: ObservedService) -> [FailureGroup] {
-    let newestFirst = tasks.sorted { $0.changedAt > $1.changedAt }
+    var rest: [ObservedTask] = tasks.sorted { $0.changedAt > $1.changedAt }.filter { $0.failure != nil }
     var groups: [FailureGroup] = []
-    for failure in newestFirst.compactMap(\.failure) where !groups.contains(where: { $0.failure.isLike(failure) }) {
-      let alike = newestFirst.filter { $0.failure?.isLike(failure) == true }
-      groups.append(FailureGroup(service: service, failure: failure, tasks: alike))
+    while let newest = rest.first, let failure = newest.failure {
+      let isAlike: (ObservedTask) -> Bool = { $0.failure?.isLike(failure) == true && $0.hasVersion(of: newest) }
+      groups.append(FailureGroup(service: service.version(of: newest), failure: failure, tasks: rest.filter(isAlike)))
+      rest.removeAll(where: isAlike)
     }
     return groups
   }
@@ -120,8 +122,19 @@ extension Diagnosis {
   /// for hours, was probably stopped.
   func hasFinished(_ task: ObservedTask, of service: ObservedService) -> Bool {
     guard task.state == .complete, service.lifetime.isMeantToEnd else { return false }
+    if hasEndedOfHealthCheck(task, of: service.version(of: task)) { return false }
     if service.isJob || service.lifetime == .periodic { return true }
     return service.spec.task.restart?.condition == .some(.none) || task.changedAt - task.createdAt < .hours(1)
+  }
+
+  /// Returns whether a task that has ended with code 0 was stopped by its health check. If its container cannot be
+  /// inspected, it must have run just as long as that check takes to give up.
+  private func hasEndedOfHealthCheck(_ task: ObservedTask, of service: ObservedService) -> Bool {
+    if let container = task.container { return container.isUnhealthy && container.hasUsedUpRetries }
+    guard service.lifetime == .once, !service.isJob, let check = service.healthCheck else { return false }
+    let interval: Duration = check.interval > .zero ? check.interval : .seconds(30)
+    let shortest: Duration = check.startPeriod + interval * ((check.retries > 0 ? check.retries : 3) - 1)
+    return (shortest...shortest + interval * 2 + .seconds(10)).contains(task.changedAt - task.createdAt)
   }
 
   /// The time from the start of a task to its end. All but a slot's first task wait for the restart delay.

@@ -137,7 +137,7 @@ extension Diagnosis {
   }
 
   /// Finds the names and virtual IPs of other services in a text.
-  private func references(in text: String, from client: ObservedService) -> [ServiceReference] {
+  func references(in text: String, from client: ObservedService) -> [ServiceReference] {
     text.split { !$0.isLetter && !$0.isNumber && !"-_.:".contains($0) }.compactMap { word in
       let parts = word.split(separator: ":")
       guard let host = parts.first.map(String.init), let destination = destination(of: host, from: client),
@@ -291,7 +291,10 @@ extension ObservedService {
 
   /// The ports on which a running task listens; nil if they are not known.
   var listeningPorts: [UInt32]? {
-    runningTasks.lazy.compactMap(\.listeningPorts).max { $0.count < $1.count }?.map(UInt32.init)
+    guard let all = runningTasks.lazy.compactMap(\.listeningPorts).max(by: { $0.count < $1.count }) else { return nil }
+    // A port on 127.0.0.1 beside others is for the program's own use.
+    let own: [UInt16] = runningTasks.flatMap(\.loopbackPorts).filter { port in !ports.contains { $0.targetPort == port } }
+    return (all.allSatisfy(own.contains) ? all : all.filter { !own.contains($0) }).map(UInt32.init)
   }
 
   fileprivate func answers(to host: String) -> Bool {

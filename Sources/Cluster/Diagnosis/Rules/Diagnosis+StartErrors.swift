@@ -218,35 +218,6 @@ extension Diagnosis {
     ["invalid argument", "protocol not supported"]: "an option is wrong",
   ]
 
-  private func describeMissingBindSource(_ group: FailureGroup) -> Finding {
-    let service = group.service
-    let binds = service.container.mounts.filter { $0.kind == .bind }
-    let path = group.error.suffix(after: "not exist: ") ?? group.error.suffix(after: "not found: ")
-    let paths = path.map { [$0] } ?? binds.map(\.source)
-    let constraints = PlacementConstraint.parseIgnoringErrors(service.spec.task.placement)
-    let nodes = evidence.nodes.filter { $0.takesTasks && constraints.areAllSatisfied(by: $0.model) }.map(\.name)
-      .filter { !service.runningNodes.contains($0) }
-    var remedies: [Remedy] = [
-      .advice("Put it on every node that may run the service, or constrain the service to those that have it."),
-      .advice("A bind mount names a path on the node. If the files are on your own computer, copy them there."),
-    ]
-    // A folder in the place of a file would only hide the error.
-    let isFolder = path.map { !($0.split(separator: "/").last ?? "").dropFirst().contains(".") } ?? false
-    let dataMounts = DataUse(of: service.spec)?.folders.flatMap(service.container.mounts(holding:)) ?? []
-    if dataMounts.contains(where: { paths.contains($0.source) }) {
-      remedies.append(
-        .advice(
-          "The folder holds its data. Create an empty one only for a new service, and otherwise copy the old one."))
-    } else if isFolder, (1...10).contains(nodes.count) {
-      let creation = Remedy.run(nodes.map { .on($0, ["mkdir", "-p"] + paths) }, cost: .keepsSettings)
-      remedies.append(
-        creation.advising("Create the folder on the nodes.").costing("It is empty, and each node has its own."))
-    }
-    let source = paths.count == 1 ? "the bind source \(paths[0])" : "one of the bind sources \(paths.listed)"
-    return group.finding(
-      .missingBindSource, "\(group.phrase) could not start: \(source) does not exist there.", remedies: remedies)
-  }
-
   private func logOptionRemedy(for service: ObservedService, error: String) -> Remedy {
     let advice = "Correct the option, or remove it."
     guard let driver = service.spec.task.logDriver,

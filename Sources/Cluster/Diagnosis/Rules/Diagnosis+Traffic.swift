@@ -68,7 +68,7 @@ extension Diagnosis {
       examineLoggedErrors(of: service)
       examineIdleConnections(of: service)
     }
-    for request in evidence.requests where request.hasFailed { examine(request) }
+    for request in evidence.requests where request.hasFailed && !isForSparePort(request) { examine(request) }
   }
 
   private mutating func examinePublishedPorts(of service: ObservedService) {
@@ -78,16 +78,22 @@ extension Diagnosis {
       }
       let start = "\(service.name) publishes port \(port.publishedPort) to port \(port.targetPort) of its tasks"
       if let listening = service.listeningPorts, isRefused, !listening.contains(port.targetPort) {
+        if listening.isEmpty {
+          examineClosedProgram(of: service, message: "\(start), which listen on no port.")
+          continue
+        }
         let unpublished = listening.filter { number in !service.ports.contains { $0.targetPort == number } }
-        let message =
-          listening.isEmpty
-          ? "\(start), which listen on no port." : "\(start), which listen on \(listening.map { "\($0)" }.listed)."
-        add(
-          Finding(
-            .wrongPort, of: .service(service.name), .outage, message,
-            remedies: republish(port, of: service, to: unpublished)))
+        var finding: Finding = Finding(
+          .wrongPort, of: .service(service.name), .outage, "\(start), which listen on \(listening.map { "\($0)" }.listed).",
+          remedies: republish(port, of: service, to: unpublished))
+        if isSpare(port, of: service) {
+          finding.ownSeverity = .note
+          finding.cause.evidence += " That is fine until it is to serve HTTPS."
+          finding.cause.remedies = []
+        }
+        add(finding)
       } else if !service.exposedPorts.isEmpty, !service.exposedPorts.contains(port.targetPort),
-        !service.mayChoose(port.targetPort)
+        !service.mayChoose(port.targetPort), !isSpare(port, of: service)
       {
         let message = "\(start), but its image declares only port \(service.exposedPorts.map { "\($0)" }.listed)."
         let test = Finding.Quote.on(
@@ -100,7 +106,50 @@ extension Diagnosis {
     }
   }
 
+  /// Returns whether a port is that of HTTPS, which stacks often publish beside a working one before they use it.
+  private func isSpare(_ port: PortConfig, of service: ObservedService) -> Bool {
+    let open: [UInt32] = service.listeningPorts ?? service.exposedPorts
+    return port.targetPort == 443 && !open.contains(443) && service.ports.contains { open.contains($0.targetPort) }
+  }
+
+  private func isForSparePort(_ request: ObservedRequest) -> Bool {
+    guard request.outcome == .refused, let service = evidence.service(named: request.service) else { return false }
+    return service.ports.contains { $0.publishedPort == request.port && isSpare($0, of: service) }
+  }
+
+  /// Reports a program that runs and has opened no port. It may have given up on another service as it started.
+  private mutating func examineClosedProgram(of service: ObservedService, message: String) {
+    var finding: Finding = Finding(.wrongPort, of: .service(service.name), .outage, message)
+    guard let error = lastStartError(of: service) else {
+      finding.cause.remedies = [.advice("Let the program listen on that port, or do not publish it.")]
+      let task: ObservedTask? = service.runningTasks.first { !$0.log.isEmpty }
+      finding.quotes = task.map { [service.quoteLog(Self.tellingLines(of: $0.log), of: $0)] } ?? []
+      return add(finding)
+    }
+    finding.cause.kind = .requestsFail
+    finding.cause.evidence += " It could not reach \(error.callee) as it started, and has not tried again."
+    finding.quotes = [service.quoteLog([error.line], of: error.task)]
+    finding.cause.remedies = [
+      .forceUpdate(service.name).advising("Start it again, now that \(error.callee) runs."),
+      .advice("Swarm has no start order. Let the program retry, or exit with an error so that Swarm restarts it."),
+    ]
+    add(finding) { root in
+      root.keepsTasksFromRunning(of: error.callee) || root.blocksRequests && root.ownServices.contains(service.name)
+    }
+  }
+
+  /// Returns a running task whose log ends in an error about another service, however long ago that was.
+  private func lastStartError(of service: ObservedService) -> (task: ObservedTask, line: String, callee: String)? {
+    for task in service.runningTasks {
+      for line in task.log.reversed().map(\.text) where NetworkErrorLine(line) != nil {
+        if let callee = references(in: line, from: service).first { return (task, line, callee.target.name) }
+      }
+    }
+    return nil
+  }
+
   private func republish(_ port: PortConfig, of service: ObservedService, to targets: [UInt32]) -> [Remedy] {
+    if port.targetPort == 443 { return [.advice("Let the program serve HTTPS on that port, or do not publish it.")] }
     guard let target = targets.first else {
       return [.advice("Let the program listen on that port, or do not publish it.")]
     }
@@ -216,6 +265,26 @@ extension Diagnosis {
     return finding.affecting(services: [server.name])
   }
 
+  /// Returns nil if the callee's real program may listen on that port.
+  private func describe(_ call: ObservedRequest.RefusedCall, behind service: ObservedService) -> Finding? {
+    guard let callee = evidence.service(named: call.callee), let open = callee.listeningPorts, !open.isEmpty,
+      !open.contains(UInt32(call.port))
+    else { return nil }
+    if callee.profile?.application?.role != .proxy, callee.profile?.config.tcpPorts.contains(call.port) == true {
+      return nil
+    }
+    let message: String =
+      call.isToItself
+      ? "\(callee.name) calls port \(call.port) of localhost, which is its own container, and nothing listens there."
+      : "A request to \(service.name) is passed on to port \(call.port) of \(callee.name), which listens on "
+        + "\(open.map { "\($0)" }.listed)."
+    let advice: String =
+      call.isToItself
+      ? "To reach another service, give it that service's name, and put both on one overlay network."
+      : "Where the caller's configuration names \(callee.name), give it port \(open[0])."
+    return Finding(.wrongPort, of: .service(service.name), .outage, message, remedies: [.advice(advice)])
+  }
+
   private mutating func examine(_ request: ObservedRequest) {
     guard let service = evidence.service(named: request.service) else { return }
     let result =
@@ -239,6 +308,9 @@ extension Diagnosis {
       return isOnPath || needed.contains(where: root.keepsTasksFromRunning)
     }
     if isExplained { return }
+    if let cause = request.refusedCall.flatMap({ describe($0, behind: service) }) {
+      return add(finding, underShared: cause)
+    }
     let isSameCause: (Finding) -> Bool = { $0.cause.kind == .requestsFail && $0.ownServices.overlaps(involved) }
     if addEffect(finding, under: isSameCause) { return }
     if let task = service.runningTasks.first(where: { !$0.log.isEmpty }) {

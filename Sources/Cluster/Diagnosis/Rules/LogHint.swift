@@ -47,6 +47,21 @@ struct LogHint {
     return nil
   }
 
+  /// Finds the refusal of PostgreSQL's image, from 18 on, to start beside the data folder of earlier versions.
+  static func misplacedDataHint(_ lines: [String]) -> LogHint? {
+    guard let index = lines.firstIndex(where: { $0.hasSuffix("there appears to be PostgreSQL data in:") }),
+      let place = lines.dropFirst(index + 1).first
+    else { return nil }
+    let folder: String = place.prefix(before: " ")
+    guard place.hasSuffix("(unused mount/volume)") else {
+      let advice: String = "Go back to the version that wrote the data. To upgrade, use pg_upgrade, or dump and restore."
+      return LogHint(.nonZeroExit, "It has found the data of an earlier version in \(folder).", .advice(advice))
+    }
+    return LogHint(
+      .nonZeroExit, "From version 18 on, it keeps its data in another folder, and refuses a mount at \(folder).",
+      .advice("Mount the volume at /var/lib/postgresql instead."))
+  }
+
   /// Finds an error of the operating system. Source: strerror(3).
   private static func systemHint(_ lines: [String], of service: ObservedService) -> LogHint? {
     let text = lines.joined(separator: "\n").lowercased()

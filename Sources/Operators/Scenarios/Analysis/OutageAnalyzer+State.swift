@@ -91,7 +91,9 @@ extension OutageAnalyzer {
     }
     let overlap = history.periods { [index = index(of: service)] in $0.services[index].containers.count > 1 }.longest
     // A second container on an empty volume is told as the loss of the data.
-    let hasOwnCopy = kinds.contains(.dataLost) || kinds.contains(.dataSplit)
+    // A cache without a mount has nothing that a second one could damage.
+    let isPlainCache: Bool = description.state == .cache && spec(of: service).task.container?.mounts.isEmpty != false
+    let hasOwnCopy = kinds.contains(.dataLost) || kinds.contains(.dataSplit) || isPlainCache
     guard sharesData || overlap != nil && (isStated || !hasOwnCopy) else { return nil }
     var found = causeOfSecondContainer(of: service, during: overlap, sharesData: sharesData)
     if let overlap { found.events = history.events(ofServiceAt: index(of: service), leadingTo: overlap) }

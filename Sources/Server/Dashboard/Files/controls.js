@@ -7,6 +7,7 @@ import { onLanguageChange, t } from './language.js';
 import { wireKnife } from './partition.js';
 import { Picture } from './picture.js';
 import { requestJSON } from './request.js';
+import { clockText } from './timeline.js';
 
 const clockSpeedChoices = [0.1, 0.5, 1, 2, 5, 10, 60];
 const shellWord = word => /^[\w./:=%-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
@@ -21,7 +22,8 @@ export class Controls {
   // The requests that this page is sending: an AbortController with the ID of their `service`.
   #load = null;
   #hasRewound = false;
-  // The last answer to "What would help?", with the `id` of its subject, which is empty for the whole swarm.
+  // The last answer to "What would help?", with the `id` of its subject, which is empty for the whole swarm, and with the
+  // time `at` which it was asked. It belongs to one `film`, which ends with the lab.
   #explanation = null;
 
   constructor(board, desk) {
@@ -148,14 +150,23 @@ export class Controls {
 
   onExplain(id) {
     const ask = async () => {
+      const { film, at } = this.board;
       const answer = await requestJSON(`${labPath}explain`, { name: id });
-      this.#explanation = { id, ...answer };
+      this.#explanation = { ...answer, id, film, at };
       this.board.redraw();
     };
-    const answer = this.#explanation?.id === id ? this.#explanation : {};
+    const close = () => {
+      this.#explanation = null;
+      this.board.redraw();
+    };
+    const isShown = this.#explanation?.id === id && this.#explanation.film === this.board.film;
+    const answer = isShown ? this.#explanation : {};
     const question = id ? t('What would help?') : t('What is wrong?');
     return el('div', { id: 'explanation', role: 'status' },
-      controlButton(answer.state ? t('Ask again') : question, ask, { class: 'small' }),
+      el('div', { class: 'bar' },
+        controlButton(answer.state ? t('Ask again') : question, ask, { class: 'small' }),
+        isShown && el('span', { class: 'muted' }, t('As of {time}', { time: clockText(answer.at) })),
+        isShown && iconButton('close', t('Close the diagnosis'), close)),
       answer.message && el('p', { class: 'bad' }, answer.message),
       answer.state && explanationView(answer, shellWord));
   }

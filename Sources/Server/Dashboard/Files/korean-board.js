@@ -178,6 +178,8 @@ addKorean({
   'Its story': '지금까지의 경과',
   'Logs': '로그',
   'What would help?': '해결 방법 보기',
+  'As of {time}': '{time} 기준',
+  'Close the diagnosis': '진단 닫기',
   'What is wrong?': '무엇이 문제인가요?',
   'Ask again': '다시 묻기',
   'Labels: {labels}': '레이블: {labels}',
