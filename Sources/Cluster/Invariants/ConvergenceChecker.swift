@@ -13,6 +13,7 @@ import World
 /// A swarm has converged when:
 /// - the running managers agree on one leader and have applied its whole log, and every node is Ready;
 /// - every service has the tasks that its spec asks for, and they run both in the store and on the engines;
+/// - all nodes know the same endpoints of the networks that they share;
 /// - no engine runs a container for an unwanted task, and secrets are only on the nodes that currently need them.
 ///
 /// Source: moby/swarmkit `design/tla/SwarmKit.tla` (`EventuallyAsDesired`).
@@ -67,6 +68,9 @@ public enum ConvergenceChecker {
     for host in members { if let node = world[host].nodeID { hosts[node] = host } }
     missing += describeTasksWithoutContainers(store: store, hostsByNode: hosts, in: world)
     for host in members { missing += describeUnneededResources(at: host, store: store, in: world) }
+    for (network, host, other) in world.divergentNetworkViews(of: members) {
+      missing.append("\(world[host].hostname) and \(world[other].hostname) know different endpoints of \(network)")
+    }
     return missing
   }
 

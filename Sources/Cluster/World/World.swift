@@ -1,3 +1,4 @@
+import Dataplane
 import Engine
 import EngineAPI
 import EngineTypes
@@ -486,6 +487,7 @@ public struct World: Sendable {
     if !nodeSlots[engineOf: host].queues.changes.isEmpty { wakeProbes(afterChangesAt: host) }
     if announcesForeignAddress || !traffic.addressProblems.isEmpty { updateAddressProblem(of: host) }
     if mayHinderTraffic { updateFaults(afterEventAt: host) }
+    if mayHinderTraffic || traffic.gossip.hasDisruptions { updateGossipIfMembershipChanged(of: host) }
     if !nodeSlots[engineOf: host].queues.networkCalls.isEmpty { performProgramNetworkCalls(from: host) }
     if !nodeSlots[engineOf: host].queues.startDependencies.isEmpty { connectStartingContainersToServers(on: host) }
     if !shareMounts.isEmpty { syncFileShareVolumes(of: host, downloadingEvenIfUnmodified: false) }

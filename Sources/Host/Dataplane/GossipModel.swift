@@ -52,6 +52,9 @@ public struct GossipModel: Sendable {
   public static let fatalLoss: Int = 80
   private static let bulkInterval = Duration.seconds(30)
 
+  /// Whether some pair of nodes is, or has lately been, out of touch.
+  public var hasDisruptions: Bool { !peerStates.isEmpty }
+
   /// Creates a model in which all nodes are connected.
   public init(rng: SeededRNG) { self.rng = rng }
 

@@ -1,3 +1,4 @@
+import Dataplane
 import Engine
 import EngineTypes
 import Raft
@@ -36,6 +37,26 @@ import Testing
     #expect(new != old && lab.world[victim].nodeID == node)
     let members = lab.world[leader].raftMembers.map(\.id)
     #expect(members.contains(new) && !members.contains(old))
+  }
+
+  @Test(
+    "all nodes know the same endpoints after one of them was away while it was cut off",
+    arguments: [["stop", "worker1", "--for", "40s"], ["stop", "worker1", "--for", "5s"], ["kill", "worker1", "--for", "40s"]])
+  func awayWhileCutOff(fault: [String]) throws {
+    var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 5)
+    let service: JSON = [
+      "Name": "web", "TaskTemplate": ["ContainerSpec": ["Image": "nginx"]], "Mode": ["Global": [:]],
+      "EndpointSpec": ["Ports": [["TargetPort": 80, "PublishedPort": 80]]],
+    ]
+    _ = try lab.sendJSONRequest("POST", "/services/create", service, at: HostID(0))
+    lab.advance(by: .seconds(15))
+    try lab.injectFault(["cut", "worker1", "--for", "30s"])
+    lab.advance(by: .seconds(10))
+    #expect(!lab.world.divergentNetworkViews(of: lab.world.machines).isEmpty)
+    try lab.injectFault(fault)
+    lab.advance(by: .minutes(2))
+    #expect(lab.world.divergentNetworkViews(of: lab.world.machines).isEmpty)
+    #expect(lab.world.traffic.endpoints.currentEndpoints.count { $0.record.service != nil } == 3)
   }
 
   @Test("a wiped machine restarts with no swarm or containers, and the remaining two continue without it")

@@ -125,11 +125,10 @@ extension World {
     if !dead.isEmpty { effectiveFaults += faults.remove(where: dead.contains).count }
   }
 
-  /// Ends the faults that a node's last event has cured, and applies the others to a node that has joined a swarm.
+  /// Ends the faults that a node's last event has cured.
   mutating func updateFaults(afterEventAt host: HostID) {
     endFaultsOfDeadTasks(on: host)
     endFullDiskIfImagesWereDeleted(on: host)
-    updateGossipIfMembershipChanged(of: host)
   }
 
   private mutating func endFullDiskIfImagesWereDeleted(on host: HostID) {

@@ -12,16 +12,17 @@ import SwarmNode
 extension World {
   /// Records which swarm each running node belongs to, so that the membership is still known after the node goes down.
   mutating func recordClusterMembership() {
-    for host in hosts where self[host].isUp {
+    for host in hosts where self[host].isUp && !nodeSlots[host].isStopping {
       traffic.clusters[host] = self[host].clusterID
       if self[host].isManager { rememberOverlayPort(of: self[host].clusterID) }
     }
   }
 
-  /// Updates the gossip if a node has just joined or left a swarm. Without a fault, there is no need to call this.
+  /// Updates the gossip if a node has just joined or left a swarm. That is needed only during a fault, and while
+  /// some node has not heard from another since one.
   mutating func updateGossipIfMembershipChanged(of host: HostID) {
     let cluster = nodeSlots[host].node.findClusterID()
-    guard cluster != traffic.clusters[host], nodeSlots[host].node.isUp,
+    guard cluster != traffic.clusters[host], nodeSlots[host].node.isUp, !nodeSlots[host].isStopping,
       cluster != nil || nodeSlots[host].node.localState == .inactive,
       !nodeSlots[engineOf: host].config.behavesAsInFormat1
     else { return }

@@ -24,6 +24,27 @@ extension World {
     return current.view
   }
 
+  /// Returns the swarm networks on which a node knows other endpoints than another member does. A change that is still
+  /// spreading does not count.
+  public func divergentNetworkViews(of members: [HostID]) -> [(network: String, host: HostID, other: HostID)] {
+    var firstViews: SortedMap<EngineNetworkID, (host: HostID, endpoints: [String])> = [:]
+    var found: [(network: String, host: HostID, other: HostID)] = []
+    for host in members {
+      for network in self[host].engine.networks where network.hasSwarmAddresses {
+        guard traffic.endpoints.hasSpread(on: network.id, by: now) else { continue }
+        let view = NodeViewOfSwarmNetwork(
+          of: network.id, from: host, table: traffic.endpoints, gossip: traffic.gossip, at: now)
+        let endpoints: [String] = view.endpoints.map { "\($0.record.container) \($0.isDisabled)" }.sorted()
+        guard let first = firstViews[network.id] else {
+          firstViews[network.id] = (host, endpoints)
+          continue
+        }
+        if first.endpoints != endpoints { found.append((network.name, host, first.host)) }
+      }
+    }
+    return found
+  }
+
   private mutating func buildNetworkView(for key: NetworkViewCacheKey) -> CachedNetworkView {
     let view = NodeViewOfSwarmNetwork(
       of: key.network, from: key.node, table: traffic.endpoints, gossip: traffic.gossip, at: now)
