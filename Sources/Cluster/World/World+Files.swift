@@ -81,14 +81,24 @@ extension World {
     if let container { refreshNodeFiles(of: host, shownIn: container) }
   }
 
-  /// Returns the paths that are mounted read-only into a node's container. Its prompts and containers must not write there.
+  /// Returns the paths that are mounted read-only into a node, or from a read-only export. Its prompts and containers
+  /// must not write there.
   public func readOnlyPaths(of host: HostID) -> [String] {
-    guard hasLaptop, let container = fleet.container(of: host) else { return [] }
-    return self[laptop].engine.readOnlyMountTargets(of: container)
+    let exported: [FolderMount] = folderMounts.filter { mount in
+      guard mount.host == host, let server = mount.folder.fileSystem.node, !mount.folder.isInVolume else { return false }
+      return self[HostID(server)].engine.exportsReadOnly(mount.folder.path)
+    }
+    guard hasLaptop, let container = fleet.container(of: host) else { return exported.map(\.target) }
+    return exported.map(\.target) + self[laptop].engine.readOnlyMountTargets(of: container)
   }
 
   mutating func applyReadOnlyMounts(to host: HostID) {
     let paths = readOnlyPaths(of: host)
+    if hasLaptop, let container = fleet.container(of: host),
+      !paths.isEmpty || !self[host].engine.readOnlyHostPaths.isEmpty
+    {
+      nodeSlots[laptop].node.mutateEngineWithoutEvents { $0.setReadOnlyPaths(paths, ofNodeContainer: container) }
+    }
     if paths == self[host].engine.readOnlyHostPaths { return }
     nodeSlots[host].node.mutateEngineWithoutEvents { $0.readOnlyHostPaths = paths }
   }

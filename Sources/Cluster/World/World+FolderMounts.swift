@@ -47,12 +47,14 @@ extension World {
     }
     folderMounts.append(mount)
     passServerChanges(ofMountAt: folderMounts.count - 1)
+    applyReadOnlyMounts(to: mount.host)
     writeMountTable(of: mount.host)
   }
 
   /// Takes a mount away, and shows what it has hidden.
   mutating func detachFolder(at target: String, on host: HostID) {
     folderMounts.removeAll { $0.host == host && $0.target == target }
+    applyReadOnlyMounts(to: host)
     let hidden = Self.hiddenFolders + "/" + PercentEncoding.encode(target)
     let now = now
     changeMachineFiles(of: host) { files in
@@ -78,6 +80,7 @@ extension World {
     }
     for index in folderMounts.indices where hasServerChanged(folderMounts[index]) && isConnected(folderMounts[index]) {
       passServerChanges(ofMountAt: index)
+      applyReadOnlyMounts(to: folderMounts[index].host)
     }
   }
 

@@ -28,9 +28,18 @@ extension World {
     if shareMounts.contains(where: { $0.host == host && $0.volume == volume }) { return }
     let path = try resolveExportedSharePath(of: share, at: server)
     let files = serverFiles(storedAt: server).subtree(at: path)
-    shareMounts.append(
-      NetworkShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files))
-    nodeSlots[host].node.mutateEngineWithoutEvents { $0[mountedShare: volume] = files }
+    let mount = NetworkShareMount(host: host, volume: volume, share: share, server: server, path: path, synced: files)
+    shareMounts.append(mount)
+    showSyncedFiles(of: mount)
+  }
+
+  private mutating func showSyncedFiles(of mount: NetworkShareMount) {
+    let isReadOnly: Bool =
+      if case .node(let server) = mount.server { self[server].engine.exportsReadOnly(mount.path) } else { false }
+    nodeSlots[mount.host].node.mutateEngineWithoutEvents { engine in
+      engine[mountedShare: mount.volume] = mount.synced
+      engine.setShare(mount.volume, isReadOnly: isReadOnly)
+    }
   }
 
   /// Finds the folder that a real container mounts for a share. It works on the server's own files, and needs no copy.
@@ -56,7 +65,7 @@ extension World {
           writeShareToServer(files, in: mount)
         }
         mount.synced = files
-        nodeSlots[host].node.mutateEngineWithoutEvents { $0[mountedShare: mount.volume] = files }
+        showSyncedFiles(of: mount)
         shareMounts[index] = mount
       }
       if own != nil, self[host].engine.isVolumeInUse(mount.volume) { continue }

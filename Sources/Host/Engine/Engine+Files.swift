@@ -206,17 +206,18 @@ extension Engine {
       nodeView ?? disk.containers[existing: containerNumber].files.take() ?? initialFileSystem(of: containerNumber)
     let mounts = activeMounts(of: containerNumber)
     var seen = memory.seenMounts[containerNumber] ?? []
+    for mount in mounts.dropFirst(seen.count) { populateVolumeIfEmpty(mount, fromImageFiles: files, at: now) }
     for (index, mount) in mounts.enumerated() {
-      populateVolumeIfEmpty(mount, fromImageFiles: files, at: now)
       let source = mountSourceFiles(of: mount)
       // A tmpfs mount has no other writers, so it never needs refreshing.
       if index < seen.count && (mount.kind == .tmpfs || seen[index] == source) { continue }
       var merged = source
       if nodeView != nil, index < seen.count, !mount.isReadOnly {
         // The node itself may have written there too.
-        merged.apply(FileTreeChanges(from: seen[index], to: files.subtree(at: mount.target)))
+        let written: FileTree = files.contents(of: mount, shadowedAt: mounts.map(\.target), lastSeen: seen[index])
+        merged.apply(FileTreeChanges(from: seen[index], to: written))
       }
-      files.replaceSubtree(with: merged, atPath: mount.target, at: now)
+      files.show(merged, in: mount, keeping: mounts.prefix(seen.count).map(\.target), at: now)
       if index < seen.count { seen[index] = source } else { seen.append(source) }
     }
     if !mounts.isEmpty { memory.seenMounts[containerNumber] = seen }
@@ -233,11 +234,13 @@ extension Engine {
       try? files.setOwner(of: file.path, user: file.user, group: file.group)
       files.readOnly.append(files.realPath(file.path) ?? FileTree.normalizedPath(file.path))
     }
-    let targets = mounts.map {
-      (path: files.realPath($0.target) ?? FileTree.normalizedPath($0.target), isReadOnly: $0.isReadOnly)
+    let targets: [(path: String, isReadOnly: Bool)] = mounts.map { mount in
+      let isReadOnly: Bool = mount.isReadOnly || mount.kind == .volume && isReadOnlyShare(mount.source)
+      return (files.realPath(mount.target) ?? FileTree.normalizedPath(mount.target), isReadOnly)
     }
     files.readOnly += targets.filter(\.isReadOnly).map(\.path)
     files.readOnly += readOnlyPaths(inheritedBy: mounts)
+    if nodeView != nil { files.readOnly += memory.readOnlyNodePaths[disk.containers[existing: containerNumber].id] ?? [] }
     if disk.containers[existing: containerNumber].host.value.isReadOnly {
       // Writable mounts stay writable on a read-only root. Source: moby/moby `daemon/oci_linux.go` (`withMounts`).
       let open = ["/dev"] + targets.filter { !$0.isReadOnly }.map(\.path)
@@ -251,8 +254,8 @@ extension Engine {
     return files
   }
 
-  /// Stores a container's file tree after it was edited. Changes below a mount point are also written to the mounted
-  /// volume or host path.
+  /// Stores a container's file tree after it was edited. Changes below a mount point are also written to the innermost
+  /// volume or host path that is mounted there.
   mutating func checkInFiles(_ checkedOutFiles: FileTree, of containerNumber: ContainerNumber, at now: Instant) {
     var files = checkedOutFiles
     let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
@@ -263,10 +266,12 @@ extension Engine {
     let id = disk.containers[existing: containerNumber].id
     let operations = config.real == nil || memory.nodeViews.contains(id) ? [] : files.takeRecordedWrites().operations
     let before = operations.isEmpty ? nil : hostFiles
-    for (index, mount) in activeMounts(of: containerNumber).enumerated() where !mount.isReadOnly && mount.kind != .tmpfs
-    {
-      let tree = files.subtree(at: mount.target)
-      if tree == memory.seenMounts[containerNumber]?[index] { continue }
+    let mounts: [Mount] = activeMounts(of: containerNumber)
+    let mountPoints: [String] = mounts.map(\.target) + (memory.injectedFiles[containerNumber] ?? []).map(\.path)
+    for (index, mount) in mounts.enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
+      let seen: FileTree? = memory.seenMounts[containerNumber]?[index]
+      let tree: FileTree = files.contents(of: mount, shadowedAt: mountPoints, lastSeen: seen ?? FileTree())
+      if tree == seen { continue }
       memory.seenMounts.update(containerNumber) { $0[index] = tree }
       switch mount.kind {
       case .volume where mount.normalizedSubpath == "/": setFiles(tree, ofVolume: mount.source, at: now)
@@ -281,7 +286,7 @@ extension Engine {
       case .tmpfs, .npipe, .image: break
       }
     }
-    if let before { sendFileOperations(operations, in: activeMounts(of: containerNumber), of: files, before: before) }
+    if let before { sendFileOperations(operations, in: mounts, of: files, before: before) }
     for file in memory.injectedFiles[containerNumber] ?? [] { try? files.remove(file.path) }
     if memory.nodeViews.contains(id) { return checkInNodeFiles(files, of: id) }
     disk.containers[existing: containerNumber].files = files
@@ -306,7 +311,7 @@ extension Engine {
   }
 
   /// Returns the files that a mount exposes; for a tmpfs, its initial contents.
-  private func mountSourceFiles(of mount: Mount) -> FileTree {
+  func mountSourceFiles(of mount: Mount) -> FileTree {
     switch mount.kind {
     case .bind: return disk.bindMountSourceFiles(at: mount.source, hostname: hostname)
     case .volume, .image:

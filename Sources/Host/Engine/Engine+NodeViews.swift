@@ -82,6 +82,11 @@ extension Engine {
     set { memory.readOnlyHostPaths = newValue }
   }
 
+  /// Keeps the processes of a container that represents a node from writing where the node cannot.
+  public mutating func setReadOnlyPaths(_ paths: [String], ofNodeContainer id: ContainerID) {
+    memory.readOnlyNodePaths[id] = paths.isEmpty ? nil : paths
+  }
+
   /// Returns where a container's bind mounts show the `readOnlyHostPaths`.
   func readOnlyPaths(inheritedBy mounts: [Mount]) -> [String] {
     memory.readOnlyHostPaths.flatMap { path in

@@ -11,7 +11,7 @@ import Workloads
 ///
 /// A program that the simulator does not know gets a generic server. That server listens on every port declared by the
 /// image, `--expose`, `-p`, the health check or the swarm service. If no port is declared, or the service has a
-/// `StandInBehavior`, it listens on all ports.
+/// `StandInBehavior`, it listens on all ports. A catalogued image keeps to its own ports (`portsThatMayBeOpen`).
 ///
 /// A command can also listen on a port while it runs.
 extension Engine {
@@ -62,9 +62,12 @@ extension Engine {
     }
     if usesGenericServer {
       let known = persona.runsAnything ? persona.config.exposedPorts : []
+      let published: [ContainerPort] = container.config.value.exposedPorts + container.boundPorts.map(\.port)
+      services.addFallbackHTTPServers(on: known + portsThatMayBeOpen(among: published, in: containerNumber))
+      let checked: [ContainerPort] = container.config.value.portsOfHealthCheck
+      let isImagesCheck: Bool = container.config.value.healthCheck?.command == persona.config.healthCheck?.command
       services.addFallbackHTTPServers(
-        on: known + container.config.value.exposedPorts + container.boundPorts.map(\.port))
-      services.addFallbackHTTPServers(on: container.config.value.portsOfHealthCheck)
+        on: isImagesCheck ? checked : portsThatMayBeOpen(among: known + checked, in: containerNumber))
       if services.isEmpty || standInBehavior(of: containerNumber) != nil {
         services.addFallbackHTTPServers(on: [Self.anyPort])
       }
@@ -139,9 +142,11 @@ extension Engine {
     }
     let keepsAnyPort = standInBehavior(of: containerNumber) != nil
     let before = serversAndWorkers(of: containerNumber).map(\.port)
+    let open: [ContainerPort] = portsThatMayBeOpen(
+      among: ports.map { ContainerPort($0.target, $0.transport) }, in: containerNumber)
     memory.running.update(containerNumber) { run in
       if !keepsAnyPort { run.simulated?.services.removeAll { $0.port == Self.anyPort } }
-      run.simulated?.services.addFallbackHTTPServers(on: ports.map { ContainerPort($0.target, $0.transport) })
+      run.simulated?.services.addFallbackHTTPServers(on: open)
     }
     let after = serversAndWorkers(of: containerNumber).map(\.port)
     if after != before { publishChange(of: containerNumber) }

@@ -2,6 +2,7 @@ import EngineTypes
 import ImageCatalog
 import Shell
 import SimBase
+import SimServers
 import Workloads
 
 /// The reasons why a container exits before its program runs: an image for another architecture, or a setting that
@@ -79,11 +80,14 @@ extension Engine {
   private mutating func initializeDataFolder(
     of containerNumber: ContainerNumber, _ marker: Persona.File, at now: Instant
   ) {
+    let isBesideAccounts: Bool = FileTree.parentDirectory(of: marker.path) == FileTree.parentDirectory(of: DatabaseAccounts.path)
+    let accounts: String? = isBesideAccounts ? DatabaseAccounts.file(for: programEnvironment(of: containerNumber)) : nil
     var files = checkOutFiles(of: containerNumber, at: now)
     defer { checkInFiles(files, of: containerNumber, at: now) }
     do throws(FileError) {
       try files.makeDirectory(FileTree.parentDirectory(of: marker.path), createsParents: true, at: now)
       try files.write(marker.path, contents: Array(marker.text.utf8), at: now)
+      if let accounts { try files.write(DatabaseAccounts.path, contents: Array(accounts.utf8), at: now) }
     } catch {
       failAtStart(containerNumber, message: "could not create \(marker.path.goQuoted): \(error.message)", exitCode: 1)
     }

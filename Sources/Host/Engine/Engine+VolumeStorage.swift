@@ -95,10 +95,30 @@ extension Engine {
   }
 
   /// The directories that the machine exports over NFS. `isRoot` is true for the NFSv4 root (`fsid=0`).
-  public var exportedFolders: [(path: String, isRoot: Bool)] {
+  /// An export is read-only unless some client has the option `rw`. Source: exports(5).
+  public var exportedFolders: [(path: String, isRoot: Bool, isReadOnly: Bool)] {
     (disk.machineFiles.readText("/etc/exports") ?? "").split(whereSeparator: \.isNewline).compactMap { line in
       guard let path = line.split(whereSeparator: \.isWhitespace).first, path.first == "/" else { return nil }
-      return (FileTree.normalizedPath(String(path)), line.includes("fsid=0"))
+      let isWritable: Bool = line.split { $0.isWhitespace || "(),-".contains($0) }.dropFirst().contains("rw")
+      return (FileTree.normalizedPath(String(path)), line.includes("fsid=0"), !isWritable)
     }
+  }
+
+  /// Returns whether the innermost export around a folder takes no writes.
+  public func exportsReadOnly(_ folder: String) -> Bool {
+    let around = exportedFolders.filter { FileTree.path(folder, isWithin: $0.path) }
+    let innermost: String? = around.map(\.path).max { $0.count < $1.count }
+    return innermost != nil && around.allSatisfy { $0.path != innermost || $0.isReadOnly }
+  }
+
+  /// Records whether the server of a mounted NFS volume takes writes.
+  public mutating func setShare(_ volume: String, isReadOnly: Bool) {
+    memory.readOnlyShares[volume] = isReadOnly ? true : nil
+  }
+
+  func isReadOnlyShare(_ volume: String) -> Bool {
+    guard memory.mountedFiles.contains(volume) else { return false }
+    let options: String = disk.volumes[volume]?.options?["o"] ?? ""
+    return memory.readOnlyShares.contains(volume) || options.split(separator: ",").contains("ro")
   }
 }

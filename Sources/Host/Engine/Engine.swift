@@ -194,6 +194,8 @@ struct EngineVolatileState: Sendable {
   /// For each container that represents a node, the node's file system as seen from inside the container.
   var nodeViews: SortedMap<ContainerID, NodeFileSystemCopy> = [:]
   var readOnlyHostPaths: [String] = []
+  /// Those paths of each node, by the container that represents it.
+  var readOnlyNodePaths: SortedMap<ContainerID, [String]> = [:]
   var nodeConditions: SortedMap<ContainerID, ActiveMachineFaults> = [:]
   /// File changes made inside containers that represent nodes. Each change is queued here until it is applied to the
   /// node's own file system.
@@ -210,6 +212,8 @@ struct EngineVolatileState: Sendable {
   var buildCache = BuildCache()
   /// The files in each currently mounted tmpfs, NFS or SMB volume, keyed by volume name.
   var mountedFiles: SortedMap<String, FileTree> = [:]
+  /// The NFS volumes whose export takes no writes.
+  var readOnlyShares: SortedMap<String, Bool> = [:]
   /// A cache of each image's initial file system.
   var freshFiles: SortedMap<ImageID, FileTree> = [:]
   /// A cached upper bound on the number of bytes that containers have written to disk; nil if it must be recomputed.

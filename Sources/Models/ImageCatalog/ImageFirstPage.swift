@@ -18,6 +18,16 @@ public struct ImageFirstPage: Sendable {
     /// A file that may name another database, if the container has it.
     public internal(set) var ownSettingsFile: String?
     public internal(set) var failure: Failure
+    /// How the application logs in to MySQL; nil if a connection is enough.
+    public internal(set) var login: Login?
+  }
+
+  /// The variables of a database's account. `NAME_FILE` may name a file with the value.
+  public struct Login: Sendable {
+    public let userVariable: String
+    public let passwordVariable: String
+    /// Nil if the default is only an example, which no database has.
+    public let defaultUser: String?
   }
 
   public internal(set) var title: String

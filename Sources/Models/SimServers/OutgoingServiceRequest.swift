@@ -12,8 +12,8 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
     case rows(host: PlaceholderTemplate, line: PlaceholderTemplate)
     /// A GET request through the container's Docker socket.
     case dockerAPI(path: String)
-    /// A TCP connection to `HOST:PORT`, which is closed at once.
-    case connection(address: String)
+    /// A TCP connection to `HOST:PORT`, which is closed at once, or else after a line has answered the greeting.
+    case connection(address: String, greeting: String)
   }
 
   /// The placeholder name for the result in templates, such as `{visits}`.
@@ -67,9 +67,9 @@ public struct OutgoingServiceRequest: Hashable, Sendable {
     return call
   }
 
-  /// Creates a call that succeeds if a server accepts the connection.
-  static func connection(named name: String, to address: String) -> OutgoingServiceRequest {
-    OutgoingServiceRequest(name, .connection(address: address), otherwise: nil)
+  /// Creates a call that succeeds if a server accepts the connection, and answers a greeting with no error.
+  static func connection(named name: String, to address: String, greeting: String = "") -> OutgoingServiceRequest {
+    OutgoingServiceRequest(name, .connection(address: address, greeting: greeting), otherwise: nil)
   }
 
   /// Creates a Docker API call. Its result is the response body, also for an error, and is empty after a timeout.

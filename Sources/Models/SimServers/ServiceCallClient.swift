@@ -87,7 +87,7 @@ struct ServiceCallClient: Sendable {
       // Strip control characters, so that a client's value cannot inject another line.
       question = context.render(line).filter { $0 >= 32 } + [10]
       reader = .line([])
-    case .connection(let address): (host, question, reader) = (address, [], .line([]))
+    case .connection(let address, let greeting): (host, question, reader) = (address, Array(greeting.utf8), .line([]))
     case .dockerAPI(let path):
       last += 1
       calls[last] = InFlightServiceCall(

@@ -83,6 +83,11 @@ public struct SimulatedServer: SimulatedNetworkProgram {
     _ event: NetworkProgramEvent, in context: ProgramEnvironment, at now: Instant,
     into out: inout Outbox<NetworkProgramAction>
   ) {
+    if case .opaque = description, case .received(let socket, let bytes) = event,
+      let answer = DatabaseAccounts.answer(to: bytes, in: context)
+    {
+      return out.post(.send(socket, answer))
+    }
     if web == nil, case .received(_, let bytes) = event, !Self.isRedisPing(bytes) { messageCount += 1 }
     if web != nil {
       web?.step(event, in: context, at: now, into: &out)

@@ -10,7 +10,8 @@ extension WebServerDefinition {
     showing page: ImageFirstPage, in container: ProgramEnvironment, mayBeOutside: (String) -> Bool = { _ in false }
   ) {
     if let folder = page.replacingFolder, container.list(folder)?.isEmpty == false { return nil }
-    let text = page.text + (page.database == nil ? "" : " The lab has not checked the login to its database.")
+    let isLoginUnchecked: Bool = page.database != nil && page.database?.login == nil
+    let text = page.text + (isLoginUnchecked ? " The lab has not checked the login to its database." : "")
     var first = HTTPResponseTemplate(page.status, showing: ModelPage(heading: page.title, text: text))
     if let line = page.plainAnswer {
       first.type = "text/plain; charset=utf-8"
@@ -25,15 +26,21 @@ extension WebServerDefinition {
     self.init(.go, routes: routes)
     placeholderTitle = page.title
     if let database = page.database, let address = database.address(in: container, mayBeOutside: mayBeOutside) {
-      depend(on: database, at: address)
+      depend(on: database, at: address, in: container)
     }
   }
 
-  private mutating func depend(on database: ImageFirstPage.Database, at address: String) {
-    let call = OutgoingServiceRequest.connection(named: "database", to: address)
+  private mutating func depend(on database: ImageFirstPage.Database, at address: String, in container: ProgramEnvironment) {
+    let login: String? = database.login.map { login in
+      DatabaseAccounts.login(
+        user: container.variableOrFile(login.userVariable) ?? login.defaultUser,
+        password: container.variableOrFile(login.passwordVariable) ?? "")
+    }
+    let call = OutgoingServiceRequest.connection(named: "database", to: address, greeting: login ?? "")
     switch database.failure {
     case .page(let title):
-      let text = "The application cannot connect to its database at \(address), and answers as the real one does."
+      let text = 
+        "The application cannot connect to its database at \(address), or cannot log in, and answers as the real one does."
       for index in routes.indices {
         routes[index].calls = [call]
         routes[index].failure = HTTPResponseTemplate(500, showing: ModelPage(heading: title, text: text))
@@ -50,15 +57,11 @@ extension ImageFirstPage.Database {
     guard container.environment.contains(where: { $0.hasPrefix(configuredBy) }),
       ownSettingsFile.flatMap(container.read) == nil
     else { return nil }
-    var written = container.environmentVariable(hostVariable) ?? defaultHost
-    if let path = container.environmentVariable(hostVariable + "_FILE") {
-      written = container.read(path).map { String(decoding: $0, as: UTF8.self).trimmed() }
-    }
-    let parts = (written ?? "").split(separator: ":")
+    let parts = (container.variableOrFile(hostVariable) ?? defaultHost ?? "").split(separator: ":")
+    guard let host = parts.first else { return nil }
     // A full name or an address may belong to a database outside the lab.
-    guard let host = parts.first, !host.trimmingPrefix("tasks.").contains("."), !mayBeOutside(String(host)) else {
-      return nil
-    }
+    let isLoopback: Bool = IPv4Address(String(host))?.isLoopback == true
+    if !isLoopback, host.trimmingPrefix("tasks.").contains(".") || mayBeOutside(String(host)) { return nil }
     let port = parts.dropFirst().first.map(String.init) ?? portVariable.flatMap(container.environmentVariable)
     return "\(host):\(port.flatMap { UInt16($0) } ?? defaultPort)"
   }

@@ -9,6 +9,11 @@ extension Persona {
     runsAnything && catalogModel?.ownTools.contains(name) == true
   }
 
+  /// Returns whether a name is that of an interpreter, or of a tool that the catalogue lists for this image.
+  public func isListedTool(_ name: String) -> Bool {
+    Self.interpreters.contains(name) || catalogModel?.ownTools.contains(name) == true
+  }
+
   /// Returns whether a command runs an application through a tool such as `npx`, so that a server can stand in for it.
   func launchesApplication(_ commandLine: [String]) -> Bool {
     guard commandLine.count > 1, !Self.isFiniteAction(commandLine) else { return false }

@@ -21,7 +21,8 @@ extension ImageCatalog {
     Record("zitadel/zitadel", .role(.app)),
     Record(
       "wordpress", dockerfile: "docker-library/wordpress", phpSite, .tags("cli*", .ports(), .stopSignal(nil)),
-      .shows(.wordpress), .tags("cli* *fpm*", .noPage)),
+      .shows(.wordpress(defaultUser: nil)), .before([5, 7], .shows(.wordpress(defaultUser: "root"))),
+      .tags("cli* *fpm*", .noPage)),
     Record(
       "bitnami/wordpress bitnami/wordpress-nginx", dockerfile: bitnami, .ports(8080, 8443), .data("/bitnami/wordpress"),
       .assumedPaths,

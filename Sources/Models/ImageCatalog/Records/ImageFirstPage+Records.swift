@@ -2,13 +2,17 @@
 
 extension ImageFirstPage {
   /// Source: docker-library/wordpress `wp-config-docker.php` and `docker-entrypoint.sh`; WordPress `dead_db`.
-  static let wordpress: Self = Self(
-    title: "WordPress", port: 80,
-    text: "WordPress is ready to be installed. The real page asks for a language, a title and an administrator.",
-    database: Database(
-      hostVariable: "WORDPRESS_DB_HOST", defaultHost: "mysql", defaultPort: 3306, configuredBy: "WORDPRESS_",
-      ownSettingsFile: "/var/www/html/wp-config.php",
-      failure: .page(title: "Error establishing a database connection")))
+  static func wordpress(defaultUser: String?) -> Self {
+    Self(
+      title: "WordPress", port: 80,
+      text: "WordPress is ready to be installed. The real page asks for a language, a title and an administrator.",
+      database: Database(
+        hostVariable: "WORDPRESS_DB_HOST", defaultHost: "mysql", defaultPort: 3306, configuredBy: "WORDPRESS_",
+        ownSettingsFile: "/var/www/html/wp-config.php",
+        failure: .page(title: "Error establishing a database connection"),
+        login: Login(
+          userVariable: "WORDPRESS_DB_USER", passwordVariable: "WORDPRESS_DB_PASSWORD", defaultUser: defaultUser)))
+  }
 
   static let drupal: Self = Self(
     title: "Drupal", port: 80,
