@@ -18,7 +18,7 @@ struct SimulatedImageOptions: ParsableArguments {
   var personas: String?
   @Option(help: ArgumentHelp("The file in which `images lock` wrote what your images declare.", valueName: "file"))
   var imageLock: String?
-  @Flag(help: "Fail to pull an image that is neither built in nor described, instead of using a stand-in.")
+  @Flag(help: "Fail to pull an image that is neither official, catalogued nor described, instead of using a stand-in.")
   var strictImages = false
   @Option(
     help: ArgumentHelp(

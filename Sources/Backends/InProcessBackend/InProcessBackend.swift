@@ -42,9 +42,10 @@ package final class InProcessBackend: ClusterBackend {
       WorldConfiguration.NodeConfiguration(
         name: $0.name, ip: $0.address, daemon: document.daemonFlags(ofNode: $0.name))
     }
+    var images: ImagePersonaCatalog = catalog ?? ImagePersonaCatalog(isStrict: document.hasStrictImages)
+    images.givenNames = document.localImageNamesOfSetup
     try self.init(
-      nodes, managers: document.nodes.managers, seed: seed,
-      catalog: catalog ?? ImagePersonaCatalog(isStrict: document.hasStrictImages),
+      nodes, managers: document.nodes.managers, seed: seed, catalog: images,
       machineDefaults: document.machineDefaults, checker: Simulation.collectingChecker)
   }
 

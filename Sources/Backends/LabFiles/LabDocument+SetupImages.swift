@@ -1,4 +1,5 @@
 import EngineTypes
+import ImageCatalog
 import SimBase
 
 extension LabDocument {
@@ -15,5 +16,12 @@ extension LabDocument {
       }
     }
     return names.filter { (try? ImageReference($0)) != nil }
+  }
+
+  /// The repositories among `imagesOfSetup` that only a node can have. A port mapping such as `80:80` is none.
+  package var localImageNamesOfSetup: [String] {
+    let references: [ImageReference] = imagesOfSetup.compactMap { try? ImageReference($0) }
+    let names: [String] = references.filter(ImageCatalog.isLocalOnly).map(\.familiarName)
+    return Set(names.filter { $0.first?.isLetter == true }).sorted()
   }
 }

@@ -109,6 +109,7 @@ extension World {
     let reply = call.image == nil && outside.isEmpty ? .absent : outside.respond(to: call)
     if reply != .absent { return reply }
     if call.isPull, let refusal = refusalOfUnpushedImage(call.reference, for: host) { return refusal }
+    if call.isPull, let image = formerlyInventedImage(call.reference) { return .found(image) }
     guard plan.engine.captured != nil, call.isPull else { return .outsideLab }
     if let refusal = self[host].engine.capturedRefusal(of: call) { return refusal }
     return self[host].engine.capturedRegistryReply(for: call.reference) ?? .outsideLab

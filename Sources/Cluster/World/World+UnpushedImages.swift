@@ -7,8 +7,8 @@ import Workloads
 
 /// Keeps an image that was built in the lab from appearing in a registry to which nobody has pushed it.
 ///
-/// The lab cannot ask which repositories are public, so it serves a stand-in for any name. A name that users have given to
-/// an image of their own is the exception. The engines' disks show those names, so nothing more is stored.
+/// The lab cannot ask which repositories are public, so it serves a stand-in for any name with an owner. A name that users
+/// have given to an image of their own is the exception. The engines show those names, so nothing more is stored.
 ///
 /// Source: a real 28.5.2 swarm rejects the tasks of such an image with `No such image` (moby/moby#26852).
 extension World {
@@ -40,6 +40,12 @@ extension World {
     return redirected
   }
 
+  /// Returns the image that an earlier build of swarmlab has invented in this lab, for a name that is now refused.
+  func formerlyInventedImage(_ reference: ImageReference) -> Image? {
+    guard plan.engine.library.value.refusesName(of: reference) else { return nil }
+    return hosts.lazy.compactMap { self[$0].engine.inventedImage(named: reference) }.first
+  }
+
   /// Returns the registry's refusal of a pull that nothing pushed can serve; nil if the image may be public.
   func refusalOfUnpushedImage(_ reference: ImageReference, for host: HostID) -> RegistryReply? {
     if isOwnRealImageOfMachine(reference) { return reference.domain == "docker.io" ? .noSuchRepository : .absent }
@@ -51,7 +57,11 @@ extension World {
     else { return nil }
     let tags = hosts.flatMap { self[$0].engine.tags(inRepositoryOf: reference) }
     let isPushed = outside.hasBuiltImage(inRepositoryOf: reference)
-    guard isPushed || tags.contains(where: \.isOwn) else { return nil }
+    guard isPushed || tags.contains(where: \.isOwn) else {
+      guard library.inventsImage(for: reference), hosts.contains(where: { self[$0].engine.hasFailedToBuild(reference) })
+      else { return nil }
+      return reference.domain == "docker.io" ? .noSuchRepository : .absent
+    }
     if library.isCatalogued(reference) || tags.contains(where: { !$0.isOwn }) {
       // The repository is public. A user who rebuilds one of its releases under the same tag does not remove that.
       let mayBeRelease = tag == "latest" || tag.contains(".") || tags.contains { $0.name == tag && !$0.isOwn }

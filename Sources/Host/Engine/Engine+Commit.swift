@@ -90,7 +90,6 @@ extension Engine {
     disk.tagged[id] = now
     // A local image's persona depends on its names, so refresh the cached one that running containers use.
     if memory.personas.removeValue(id) != nil { _ = persona(ofImage: id) }
-    endTasksOfInventedImage(reference, at: now)
   }
 
   /// Emits an image event.

@@ -67,6 +67,10 @@ extension Engine {
     if localImage(of: reference)?.isLocallyCreated ?? false, !config.library.value.hasPersona(for: reference) {
       throw .pullDenied(repository: reference.familiarName)
     }
+    // A stored lab's service may still pin the image that an earlier build has invented for such a name.
+    if config.library.value.refusesName(of: reference), referenceWithoutModelDigest(reference) == nil {
+      throw .pullDenied(repository: reference.familiarName)
+    }
     do {
       var image = publicImage(of: try config.library.value.persona(for: reference), as: reference)
       if let digest = reference.digest { image.setDigestAndDeriveID(digest) }

@@ -55,32 +55,28 @@ extension Engine {
     return RegistryRequest(id: call.id, reference: tagged, image: nil, login: call.login)
   }
 
-  /// Ends this engine's tasks that stand in for an image which it now has, so that their successors run that. A name
-  /// with an owner may really be published, and its tasks would then run on.
-  mutating func endTasksOfInventedImage(_ reference: ImageReference, at now: Instant) {
-    guard !reference.familiarName.contains("/"), let built = builtImage(taggedAs: reference) else { return }
-    let message = "swarmlab: this stand-in ends, because \(reference.familiar) has now been built"
-    let ending = Shared(SimulatedProgram(prologue: [.writeError(message)], ending: .exit(1), onStop: .none))
-    for (number, container) in disk.containers where container.task != nil && memory.running[number]?.phase == .running
-    {
-      guard disk.images[container.image]?.isLocallyCreated == false, standInBehavior(of: number) == nil,
-        builtImage(replacing: container.config.value.image)?.id == built.id
-      else { continue }
-      endChildCommands(of: .main(number))
-      let options = processStartOptions(for: container, containerNumber: number, tty: false, at: now)
-      memory.running[existing: number].simulated?.process = SimulatedProcess(.program(ending), options, at: now)
-      rescheduleContainerTimer(number)
+  /// Returns the invented image that this engine has pulled under a name.
+  public func inventedImage(named reference: ImageReference) -> Image? {
+    localImage(of: reference).flatMap { isInvented($0, named: reference.familiar) ? $0 : nil }
+  }
+
+  /// Keeps the lab from inventing an image under the names of a build that has failed.
+  public mutating func recordFailedBuild(of names: [String]) {
+    for reference in names.compactMap({ try? ImageReference($0) }) {
+      memory.failedBuilds[reference.withDefaultTag.familiar] = true
     }
   }
 
-  /// Returns a warning if an image's name looks like a slip for an official one.
-  public func misspellingWarning(aboutImage name: String) -> String? {
-    guard config.real == nil, config.captured == nil, var reference = try? ImageReference(name) else { return nil }
-    reference.digest = nil
-    guard let official = config.library.value.officialName(misspeltAs: reference),
-      !tags(inRepositoryOf: reference).contains(where: \.isOwn)
+  public func hasFailedToBuild(_ reference: ImageReference) -> Bool {
+    memory.failedBuilds.contains(reference.withDefaultTag.familiar)
+  }
+
+  /// Returns what to tell a user whose image is refused only because of the lab's lists; nil for any other image.
+  public func noticeOfRefusal(ofImage name: String) -> String? {
+    guard config.real == nil, config.captured == nil, let reference = try? ImageReference(name), reference.digest == nil,
+      tags(inRepositoryOf: reference).isEmpty || !config.library.value.refusesName(of: reference),
+      localImage(of: reference) == nil
     else { return nil }
-    return "swarmlab: the lab knows no official image \(reference.familiarName). Did you mean \(official)? Unless you "
-      + "build it, a stand-in runs."
+    return config.library.value.noticeOfRefusal(of: reference)
   }
 }

@@ -9,7 +9,7 @@ import YAML
 public struct ImagePersonaCatalog: Sendable, Equatable {
   /// The user's persona files, in order.
   public let files: [ImagePersonaFile]
-  /// Whether pulling an image that no persona describes fails, as it would on Docker Hub.
+  /// Whether pulling an image that is neither listed nor described fails, as it would on Docker Hub.
   public let isStrict: Bool
   /// The personas parsed from `files`.
   public let entries: [ImagePersonaFile.ImageDefinition]
@@ -28,10 +28,12 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
   public var captured: CapturedEnvironment?
   /// What was read from the user's real images. Of two entries for an image, the first counts.
   public var imageFacts: [ImageFacts] = []
+  /// The repositories without an owner that a lab file's set-up names, and that are therefore taken to exist.
+  public var givenNames: [String] = []
   /// Whether a container exits when a start check of its image fails. If false, the failure is only reported.
   public var enforcesStartChecks: Bool = true
 
-  /// Creates a catalog of the built-in images. Unless `isStrict` is set, any other name gets a generic image.
+  /// Creates a catalog of the built-in images. Unless `isStrict` is set, any other name with an owner gets a generic image.
   public init(isStrict: Bool = false) {
     files = []
     self.isStrict = isStrict
@@ -54,6 +56,7 @@ public struct ImagePersonaCatalog: Sendable, Equatable {
     library.startups = startups
     library.standIns = standIns
     library.imageFacts = imageFacts
+    library.givenNames = givenNames
     library.enforcesStartChecks = enforcesStartChecks
     engine.library = Shared(library)
     engine.preinstalledImages =

@@ -164,6 +164,7 @@ struct ImageFact: Sendable {
   static func language(_ tools: String) -> Self { all(ownTools(tools), Self { $0.model.isLanguage = true }) }
   static func account(_ name: String, _ id: Int, home: String) -> Self { Self { $0.model.account = (name, id, home) } }
   static func releases(upTo release: Int...) -> Self { Self { $0.model.highestRelease = release } }
+  static let codeNames = Self { $0.model.hasCodeNames = true }
   static func serves(_ kind: ImageModel.Server, on port: UInt16?) -> Self {
     Self { $0.model.servers.append((port, kind)) }
   }

@@ -25,6 +25,8 @@ public struct ImageModel: Sendable {
     case postgres, mysql, mariadb, mongo, rabbitmq, couchdb, sqlServer
   }
 
+  public init() {}
+
   /// Nil for an image for which a generic server stands in.
   public internal(set) var base: Base?
   /// The name and the size in bytes of each layer above the base.
@@ -64,6 +66,8 @@ public struct ImageModel: Sendable {
   /// Whether the image is a plain system, without an account of its own.
   public internal(set) var isDistribution: Bool = false
   public internal(set) var account: (name: String, id: Int, home: String)?
-  /// The highest version that a tag can plausibly name, somewhat above the newest release; nil if any tag is accepted.
+  /// The highest version that a tag is taken to have without a gap; nil if the versions are not known.
   public internal(set) var highestRelease: [Int]?
+  /// Whether each release also has a word as its tag.
+  public internal(set) var hasCodeNames: Bool = false
 }

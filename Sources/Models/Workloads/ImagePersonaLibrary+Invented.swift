@@ -2,24 +2,51 @@ import EngineTypes
 import ImageCatalog
 import SimBase
 
-/// The lab cannot ask which repositories exist, so it invents an image for a name that it does not know.
+/// Decides which names and tags exist, since the lab cannot ask a registry. What is known to be wrong is refused, and
+/// an image is invented for the rest.
 extension ImagePersonaLibrary {
-  private static let officialNames: [String] = ImageCatalog.profiles.map(\.name).filter {
-    !$0.contains("/") && !$0.contains("*")
-  }
+  /// Whether the lab stands for a swarm whose nodes may have images of any name. Only near misses are refused there.
+  private var mayLackImages: Bool { !enforcesStartChecks }
 
   public func inventsImage(for reference: ImageReference) -> Bool {
-    if isStrict || hasImagesOfFormat1 || ImageCatalog.profile(for: reference)?.match == .exact { return false }
-    return !hasPersona(for: reference) && userPersonas(endingIn: reference.lastComponent).isEmpty
-      && imageFacts.facts(for: reference) == nil
+    !isStrict && !hasImagesOfFormat1 && !isKnown(reference) && userPersonas(endingIn: reference.lastComponent).isEmpty
   }
 
-  /// Returns the official image from which an invented name differs by one letter, or by two swapped ones.
-  public func officialName(misspeltAs reference: ImageReference) -> String? {
-    let name: String = reference.familiarName
-    guard !name.contains("/"), name.count >= 4, inventsImage(for: reference) else { return nil }
-    // Short words differ by one letter too often, as `code` and `node` do.
-    return closestMatch(to: name, among: Self.officialNames.filter { $0.count >= 5 }, within: 1)
-      ?? closestMatch(to: name, among: Self.officialNames.filter { $0.sorted() == name.sorted() })
+  /// Returns whether Docker Hub is taken to lack a repository, because its name has no owner and is not official.
+  public func refusesName(of reference: ImageReference) -> Bool {
+    guard ImageCatalog.isLocalOnly(reference), inventsImage(for: reference) else { return false }
+    if mayLackImages || givenNames.contains(reference.familiarName) {
+      return ImageCatalog.officialName(misspeltAs: reference) != nil
+    }
+    return true
+  }
+
+  /// Returns what to tell a user whose image is refused only because of the lab's lists; nil for any other image.
+  public func noticeOfRefusal(of reference: ImageReference) -> String? {
+    let way: String = "If it exists, describe it with --personas, or record it with `swarmlab images lock`."
+    if refusesName(of: reference) {
+      let guess: String = ImageCatalog.suggestion(for: reference).map { " Did you mean \($0)?" } ?? ""
+      return "swarmlab: the lab knows no official image \(reference.familiarName).\(guess) \(way)"
+    }
+    guard refusesTag(of: reference), (try? persona(for: reference)) == nil else { return nil }
+    return "swarmlab: the lab knows no tag like \(reference.tag ?? "") of \(reference.familiarName). \(way)"
+  }
+
+  func isKnown(_ reference: ImageReference) -> Bool {
+    ImageCatalog.isListed(reference) || hasPersona(for: reference) || imageFacts.facts(for: reference) != nil
+  }
+
+  func refusesTag(of reference: ImageReference) -> Bool {
+    guard let tag = reference.tag, reference.domain == "docker.io", imageFacts.facts(for: reference) == nil else {
+      return false
+    }
+    let profile: ImageProfile? = ImageCatalog.profile(for: reference)
+    guard profile?.match != .copy, ImageCatalog.isListed(reference) else { return false }
+    let model: ImageModel? = profile?.name == reference.familiarName ? profile?.model : nil
+    switch OfficialImageTags.standing(of: tag, in: model ?? ImageModel()) {
+    case .known, .newer: return false
+    case .implausible: return !mayLackImages || hasImagesOfFormat1
+    case .misspelt: return true
+    }
   }
 }

@@ -7,8 +7,9 @@ import SimServers
 ///
 /// User-defined personas take precedence over those of `ImageCatalog`, and also apply to a repository with the same last
 /// path component, because users copy their images to their own registries. Only built-in
-/// images exist under `lab/`, official images have only plausible tags, and a registry under `.invalid` is unreachable.
-/// Any other well-formed name resolves to a generic server, unless the library is strict.
+/// images exist under `lab/`, listed images have only plausible tags, and a registry under `.invalid` is unreachable.
+/// Any other well-formed name resolves to a generic server, unless the library is strict. `refusesName` says which of
+/// those a pull does not get.
 public struct ImagePersonaLibrary: Sendable {
   /// The reason why an image reference cannot be resolved.
   public enum LookupError: Error, Hashable, Sendable {
@@ -22,7 +23,7 @@ public struct ImagePersonaLibrary: Sendable {
 
   /// The user-defined personas.
   public var userPersonas: [Persona]
-  /// Whether unknown repositories are rejected, as Docker Hub would reject them.
+  /// Whether unlisted repositories are rejected, as Docker Hub would reject them.
   public var isStrict: Bool
   /// Whether images get realistic file owners, modes and configuration files instead of a minimal set of files. It is
   /// false only in simulations restored from a save file older than format version 4.
@@ -42,6 +43,9 @@ public struct ImagePersonaLibrary: Sendable {
 
   /// What was read from the user's real images. Of two entries for an image, the first counts.
   public var imageFacts: [ImageFacts] = []
+
+  /// The repositories without an owner that a lab file's set-up names, and that are therefore taken to exist.
+  public var givenNames: [String] = []
 
   /// Creates a library of the built-in personas and the given user-defined personas.
   public init(userPersonas own: [Persona] = [], isStrict: Bool = false) {
@@ -83,11 +87,11 @@ public struct ImagePersonaLibrary: Sendable {
       throw .unknownTag(reference)
     }
     let profile = profile(for: reference)
+    if refusesTag(of: reference) { throw .unknownTag(reference) }
     if let profile, profile.model.base != nil, profile.name == name, !profile.isDerived {
-      if let tag, !OfficialImageTags.isPlausibleTag(tag, of: profile.model) { throw .unknownTag(reference) }
       return builtInPersona(named: name, profile: profile)
     }
-    if name.hasPrefix("lab/") || isStrict { throw .denied(repository: name) }
+    if name.hasPrefix("lab/") || isStrict && !isKnown(reference) { throw .denied(repository: name) }
     let own = userPersonas(endingIn: reference.lastComponent).persona(forTag: tag)
     return own?.adjustedForImageTag(reference.tag) ?? builtInPersona(named: name, tag: tag, profile: profile)
   }
@@ -166,6 +170,9 @@ public struct ImagePersonaLibrary: Sendable {
   func builtInPersona(named name: String, tag: String? = nil, profile: ImageProfile?) -> Persona {
     var persona = Persona(repository: name, profile: profile)
     if hasImagesOfFormat1 { persona.useConfigOfFormat1() }
+    if let profile, profile.name == name, let tag = profile.tag {
+      persona.hasUnlistedTag = OfficialImageTags.standing(of: tag, in: profile.model) != .known
+    }
     return persona.adjustedForImageTag(profile?.tag ?? tag)
   }
 

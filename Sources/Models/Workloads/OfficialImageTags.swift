@@ -2,44 +2,66 @@ import EngineTypes
 import ImageCatalog
 import SimBase
 
-/// Estimates which tags Docker's official images have: published versions, optionally with variant names. For example,
-/// `nginx:1.27-alpine` exists, but `nginx:99` and `nginx:broken` do not.
+/// Judges a tag of a listed image by its form: a version, optionally with variant names, as in `1.27-alpine`.
 ///
 /// **Differs from Docker:** there is no list of tags, so any version up to the newest is assumed to exist.
 ///
-/// Source: Docker Hub, 2025.
+/// Source: docker-library/official-images, commit 1405595d.
 enum OfficialImageTags {
-  /// Returns whether an official image is likely to have this tag on Docker Hub. Returns true for any tag if
-  /// the image's versions are not known.
-  static func isPlausibleTag(_ tag: String, of model: ImageModel) -> Bool {
-    guard let newest = model.highestRelease else { return true }
-    let isTraefik = model.servers.first?.kind == .traefik
-    // Traefik names each release after a cheese.
-    if isTraefik, LegacyDockerClient.traefikCodeNames.contains(String(tag.prefix { $0 != "-" })) { return true }
-    let hasMark = isTraefik && tag.hasPrefix("v")
-    let parts = (hasMark ? tag.dropFirst() : tag[...]).split(separator: "-", omittingEmptySubsequences: false)
-    guard parts[0].first?.isNumber == true else { return parts.allSatisfy(isTagVariantName) }
-    return isPlausibleVersion(parts[0], notNewerThan: newest) && parts.allSatisfy { !$0.isEmpty && !isMisspelled($0) }
+  enum Standing {
+    case known
+    /// It may have been published since the catalogue was written.
+    case newer
+    /// It has no form that the image's tags have, as `nginx:broken` and `nginx:99`.
+    case implausible
+    /// It is nearly a known tag, as `alpnie` is, and `1.72` for `1.27`.
+    case misspelt
   }
 
-  /// Returns whether a suffix is nearly a known variant, as `alpnie` is. Any other suffix of a version may exist.
-  private static func isMisspelled(_ text: Substring) -> Bool {
+  /// How far a version may be ahead of the catalogue. MySQL has gone from 9 to 26.
+  private static let longestLeap: Int = 30
+  /// The variants that no image would use with one letter changed.
+  private static let commonVariants: [String] = [
+    "alpine", "apache", "bookworm", "bullseye", "latest", "management", "trixie", "ubuntu",
+  ]
+
+  static func standing(of tag: String, in model: ImageModel) -> Standing {
+    let parts: [Substring] = tag.split(separator: "-", omittingEmptySubsequences: false)
+    let names: [String] = model.highestRelease == nil ? commonVariants : variants.sorted()
+    if parts.contains(where: { isMisspelt($0, among: names) }) { return .misspelt }
+    guard let newest = model.highestRelease else { return .known }
+    if parts.contains(where: \.isEmpty) { return .implausible }
+    let isTraefik: Bool = model.servers.first?.kind == .traefik
+    if isTraefik, LegacyDockerClient.traefikCodeNames.contains(String(parts[0])) { return .known }
+    let version: Substring = parts[0].trimmingPrefix("v")
+    guard version.first?.isNumber == true else {
+      if parts.allSatisfy(isTagVariantName) { return .known }
+      return model.hasCodeNames ? .newer : .implausible
+    }
+    return version == parts[0] || isTraefik ? standing(ofVersion: version, newest: newest) : .misspelt
+  }
+
+  private static func isMisspelt(_ text: Substring, among names: [String]) -> Bool {
     let word = String(text.prefix { !$0.isNumber })
     guard word.count >= 4, !isTagVariantName(text) else { return false }
-    let names = variants.sorted()
     return names.contains { $0.sorted() == word.sorted() } || closestMatch(to: word, among: names, within: 1) != nil
   }
 
-  /// Returns whether the text is a build date, or a version no newer than `newest`.
-  private static func isPlausibleVersion(_ text: Substring, notNewerThan newest: [Int]) -> Bool {
+  private static func standing(ofVersion text: Substring, newest: [Int]) -> Standing {
     let fields = text.split(separator: ".", omittingEmptySubsequences: false)
-    if fields.count == 1, text.count == 8, text.hasPrefix("20") { return Int(text) != nil }
+    let isBuildDate: Bool = text.count == 8 && text.hasPrefix("20") && Int(text) != nil
+    if isBuildDate { return .known }
+    guard fields.allSatisfy({ $0.first?.isNumber == true }) else { return .implausible }
     for (word, limit) in zip(fields, newest) {
       // A component can have a suffix, as in `3.14rc1`.
-      guard let number = Int(word.prefix(while: \.isNumber)), number <= limit else { return false }
+      guard let number = Int(word.prefix(while: \.isNumber)) else { return .implausible }
       if number < limit { break }
+      if number == limit { continue }
+      if number <= limit + longestLeap || (2025..<2100).contains(number) { return .newer }
+      let isSwapped: Bool = number < 100 && number % 10 * 10 + number / 10 <= limit
+      return isSwapped ? .misspelt : .implausible
     }
-    return fields.allSatisfy { $0.first?.isNumber ?? false }
+    return .known
   }
 
   private static func isTagVariantName(_ text: Substring) -> Bool {
@@ -51,6 +73,7 @@ enum OfficialImageTags {
     "argon", "artful", "boron", "carbon", "cosmic", "disco", "dubnium", "eoan", "erbium", "fermium", "forky", "gallium",
     "groovy", "hirsute", "hydrogen", "impish", "iron", "jod", "kinetic", "krypton", "lunar", "mantic", "oracular",
     "plucky", "precise", "questing", "resolute", "yakkety", "zesty",
+    "backports", "buggy", "duke", "lithium", "stonking", "tenacious",
     "alpine", "apache", "beta", "bionic", "bookworm", "bullseye", "buster", "cli", "current", "debian", "devel", "dind",
     "edge", "experimental", "focal", "git", "glibc", "innovation", "jammy", "jessie", "latest", "linux", "lts", "ltsc",
     "mainline", "management", "musl", "nanoserver", "noble", "oldstable", "oracle", "oraclelinux", "otel", "perl", "r",

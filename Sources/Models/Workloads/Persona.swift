@@ -93,6 +93,8 @@ public struct Persona: Equatable, Sendable {
   public var runsAnything = false
   /// The well-known image that this one is taken for, because of the last word of its name; nil if it is no guess.
   public internal(set) var guessedOriginal: String?
+  /// Whether the catalogue cannot tell that the image has this tag.
+  public internal(set) var hasUnlistedTag: Bool = false
   var builtImageEvidence: BuiltImageEvidence = BuiltImageEvidence()
   /// Whether the persona is used for a build step.
   var isForBuilding: Bool = false

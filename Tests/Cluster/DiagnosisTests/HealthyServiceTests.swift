@@ -29,7 +29,8 @@ import Testing
     if model.servers.first?.kind == .haproxy {
       words.append("--config src=haproxy,target=/usr/local/etc/haproxy/haproxy.cfg")
     }
-    let image = profile.name.replacing("*", with: "x")
+    let isLastWord: Bool = profile.name.contains("*") && !profile.name.contains("/")
+    let image = (isLastWord ? "x/" : "") + profile.name.replacing("*", with: "x")
     if model.script == .helloWorld { return "create s\(number) --mode replicated-job \(image)" }
     if model.base != nil, model.servers.isEmpty { return "create s\(number) --entrypoint sleep \(image) 1d" }
     return (words + [image]).joined(separator: " ")

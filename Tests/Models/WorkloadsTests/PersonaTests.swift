@@ -46,10 +46,12 @@ import Workloads
       "nginx", "nginx:1", "nginx:1.27.3-alpine3.20-slim", "nginx:stable-perl", "redis:3.0.7", "alpine:20240923",
       "docker:28.5-dind-rootless", "debian:bookworm-slim", "ubuntu:24.04", "me/nginx:broken",
       "traefik:v3.1", "traefik:v3", "traefik:v1.7.12-alpine", "traefik:3.1", "node:jod", "debian:forky-slim",
-      "prom/node-exporter:v1.8.2",
+      "prom/node-exporter:v1.8.2", "mysql:26.10", "node:lithium-slim", "debian:trixie-backports", "debian:rc-buggy",
+      "ubuntu:unheard", "httpd:3", "postgres:21", "nginx:1.35-alpine",
     ] { #expect(throws: Never.self) { try persona(name) } }
     for name in [
-      "nginx:99", "nginx:1.99", "nginx:broken", "nginx:v2", "traefik:v99", "redis:nosuch", "nginx:1.x", "httpd:3",
+      "nginx:99", "nginx:1.99", "nginx:broken", "nginx:v2", "traefik:v99", "redis:nosuch", "nginx:1.x", "nginx:1.72",
+      "grafana/grafana:lastest", "wordpress:6-apahce", "fedora:latets", "ubuntu:jamy",
     ] {
       let refusal = ImagePersonaLibrary.LookupError.unknownTag(try ImageReference(name))
       #expect(throws: refusal) { try persona(name) }

@@ -317,7 +317,9 @@ extension SimulatedImageOptions {
   func loadPersonaCatalog(of document: LabDocument, in file: String) throws -> ImagePersonaCatalog {
     let folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     let own = document.personas.map { $0.hasPrefix("/") ? $0 : folder + $0 }
-    return try loadPersonaCatalog(strict: document.hasStrictImages, additionalPath: own)
+    var catalog = try loadPersonaCatalog(strict: document.hasStrictImages, additionalPath: own)
+    catalog.givenNames = document.localImageNamesOfSetup
+    return catalog
   }
 }
 

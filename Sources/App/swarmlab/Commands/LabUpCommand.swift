@@ -430,6 +430,7 @@ struct LabUpCommand: ParsableCommand {
   private func configurationsAreEquivalent(_ existing: LabConfiguration, _ requested: LabConfiguration) throws -> Bool {
     var catalog: ImagePersonaCatalog = requested.catalog
     catalog.enforcesStartChecks = existing.catalog.enforcesStartChecks  // No option sets it, and older labs lack it.
+    catalog.givenNames = existing.catalog.givenNames
     // An earlier build read less of a Compose file, and made no nodes itself if any service had a script.
     let isOfEarlierReading =
       requested.isComposed && !existing.isComposed && !machines.areGiven

@@ -36,8 +36,7 @@ struct ComposeImageProvisioner {
           ofServices: wanted.map(\.name), progress: progress)
         for (name, id) in built { localImageIDs[name] = id }
       }
-      let replaced = try replaceInventedImages(among: missing.compactMap(\.image), progress: progress)
-      for (name, id) in replaced { localImageIDs[name] = id }
+      warnOfInventedImages(among: missing.compactMap(\.image))
     }
     return localImageIDs
   }

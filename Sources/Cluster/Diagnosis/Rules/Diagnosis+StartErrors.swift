@@ -1,5 +1,6 @@
 import Causes
 import EngineTypes
+import ImageCatalog
 import ServiceReading
 import SimBase
 import SwarmManager
@@ -8,6 +9,9 @@ import SwarmModel
 /// Rules for tasks whose program never started.
 extension Diagnosis {
   // MARK: Images
+
+  private static let overrulingAdvice: String =
+    "A lab asks no registry. If the image exists, describe it with --personas, or record it with `swarmlab images lock`."
 
   /// Before Docker 29 a task says only `No such image`. The reason is in the node's journal, and the registry has one too.
   func describeFailedPull(_ group: FailureGroup) -> Finding {
@@ -37,6 +41,8 @@ extension Diagnosis {
     let runsOwnCopy = service.runningTasks.contains {
       $0.image == $0.image.withoutDigest && (try? ImageReference($0.image))?.familiarName == repository
     }
+    let overruling: [Remedy] = evidence.source == .lab ? [.advice(Self.overrulingAdvice)] : []
+    let reference: ImageReference? = try? ImageReference(image)
     switch reason {
     case .loginDenied where runsOwnCopy && group.tasks[0].image == image:
       let cause = elsewhere.isEmpty ? " Its tag may be misspelt, or was never built." : copies
@@ -46,12 +52,18 @@ extension Diagnosis {
         "Or build it on each node, or copy it with `docker save \(image) | ssh NODE docker load`. If it was pushed to a "
           + "private registry, run `docker login` and deploy with --with-registry-auth.")
       return group.finding(.missingImage, message, quotes: quotes, remedies: [push, others])
+    case .loginDenied where reference.map(ImageCatalog.isLocalOnly) == true:
+      let guess: String = reference.flatMap(ImageCatalog.suggestion).map { " Did you mean \($0)?" } ?? ""
+      let message: String =
+        "The image \(image) has no owner in its name and is no official image, so only a node that has built it has it."
+      return group.finding(.missingImage, message + guess + copies, quotes: quotes, remedies: [push] + overruling)
     case .imageNotFound:
       let isPinned = group.tasks[0].image != image
       let message =
         "The image \(image) does not exist in its registry\(isPinned ? " with the digest in the service" : "").\(copies)"
+      let isListed: Bool = reference.map(ImageCatalog.isListed) == true
       let again = isPinned ? [service.remedy(.image(image), "Let the tag be resolved again.")] : []
-      return group.finding(.missingImage, message, quotes: quotes, remedies: again + [push])
+      return group.finding(.missingImage, message, quotes: quotes, remedies: again + [push] + (isListed ? overruling : []))
     case .loginDenied:
       let login = Remedy.run(
         [.docker(["service", "update", "--detach", "--with-registry-auth", "--force", service.name])],

@@ -55,7 +55,7 @@ struct ControlAPIOperation: PendingAPIOperation {
 extension Engine {
   fileprivate func warnings(about spec: ServiceSpec) -> [String] {
     guard let image = spec.task.container?.image else { return [] }
-    return misspellingWarning(aboutImage: image).map { [$0] } ?? []
+    return noticeOfRefusal(ofImage: image).map { [$0] } ?? []
   }
 }
 

@@ -9,6 +9,16 @@ extension Engine {
     [ipv6HealthCheckGap(of: containerNumber)].compactMap { $0 } + (behavior(of: containerNumber)?.warnings ?? [])
   }
 
+  func unlistedTagGap(of containerNumber: ContainerNumber) -> Gap? {
+    guard lookUpPersonaReadOnly(of: containerNumber).hasUnlistedTag,
+      let image = disk.images[disk.containers[existing: containerNumber].image],
+      let reference = try? ImageReference("\(image.persona):\(image.personaTag ?? "latest")"),
+      config.library.value.imageFacts.facts(for: reference) == nil
+    else { return nil }
+    let text: String = "the lab does not know whether \(reference.familiar) exists, and runs its model of \(image.persona)"
+    return Gap(.guessedImage, text).onlyHidingFailure
+  }
+
   /// Alpine's wget takes `::1` for localhost, and does not fall back to IPv4. The lab has no IPv6.
   ///
   /// Source: wallabag/docker#407.

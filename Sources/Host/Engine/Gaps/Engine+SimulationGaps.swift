@@ -45,7 +45,8 @@ extension Engine {
     let substitutions: [Gap] = memory.running.read(number) { $0.simulated?.substitutions.gaps } ?? []
     if isNodeContainer(number) || memory.buildSteps.contains(number) { return substitutions }
     let suspicions: [String] = legacyClientGaps(of: disk.containers[existing: number]) + imageGaps(of: number)
-    return serverGaps(of: number) + substitutions + [guessedImageGap(of: number)].compactMap(\.self)
+    return serverGaps(of: number) + substitutions
+      + [guessedImageGap(of: number), unlistedTagGap(of: number)].compactMap(\.self)
       + suspicions.map { Gap(.skippedStep, $0).onlyHidingFailure }
   }
 

@@ -35,10 +35,10 @@ extension ImageCatalog {
       .releases(upTo: 1, 39)),
     Record(
       "debian", .layers(on: .debian, ["debian extras": 38_400_000]), .command("bash"), .distribution,
-      .releases(upTo: 14), .before([11], oldDebianTools), toolsOfCodename),
+      .releases(upTo: 14), .codeNames, .before([11], oldDebianTools), toolsOfCodename),
     Record(
       "ubuntu", .layers(on: .otherLinux, ["ubuntu 24.04": 78_100_000]), .command("/bin/bash"), .distribution,
-      .releases(upTo: 27)),
+      .releases(upTo: 27), .codeNames),
     Record("centos", .layers(on: .otherLinux, ["centos 7": 204_000_000]), .command("/bin/bash"), .releases(upTo: 8)),
     Record(
       "bash", dockerfile: "tianon/docker-bash", .layers(on: .alpine, ["bash 5.3": 6_200_000]), .command("bash"),
@@ -78,7 +78,7 @@ extension ImageCatalog {
       "node", dockerfile: "nodejs/docker-node", .layers(on: .debian, ["node 22": 147_000_000]),
       .entrypoint("docker-entrypoint.sh"), .command("node"), .implies("node", orAnyWord: true), .extraTools("node npm"),
       .language("corepack nodejs npx yarn yarnpkg"), buildTools, .account("node", 1_000, home: "/home/node"),
-      .releases(upTo: 27), .before([11], oldDebianTools),
+      .releases(upTo: 27), .codeNames, .before([11], oldDebianTools),
       .tags(
         "*onbuild*", .workingDirectory("/usr/src/app"), .command("npm", "start"),
         .onBuild("COPY package.json /usr/src/app/", "RUN npm install", "COPY . /usr/src/app"))),

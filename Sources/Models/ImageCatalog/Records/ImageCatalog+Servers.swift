@@ -31,7 +31,7 @@ extension ImageCatalog {
       // Two Traefiks that obtain certificates answer each other's challenges wrongly, and overwrite one file.
       .when(["*.acme*", "--acme*", "TRAEFIK_*_ACME_*"], .oneWriter, .folders()),
       .legacyClient { LegacyDockerClient(traefikTag: $0) }, .layers(on: .alpine, ["traefik 3": 215_000_000]),
-      .releases(upTo: 4), .entrypoint("/entrypoint.sh"), .command("traefik"), .program("traefik"),
+      .releases(upTo: 4), .codeNames, .entrypoint("/entrypoint.sh"), .command("traefik"), .program("traefik"),
       .implies("traefik", before: ["healthcheck", "version"]), .serves(.traefik, on: 80)),
     Record(
       "caddy", dockerfile: "caddyserver/caddy-docker", .ports(80, 443, 2019), .udpPorts(443), .role(.proxy),

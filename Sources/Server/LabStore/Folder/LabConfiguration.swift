@@ -140,6 +140,7 @@ extension LabConfiguration {
       }
       if !catalog.imageFacts.isEmpty { $0.field("imageFacts", JSON.array(catalog.imageFacts.map(\.lockEntry))) }
       if catalog.isStrict { $0.field("strictImages", true) }
+      if !catalog.givenNames.isEmpty { $0.field("givenImages", catalog.givenNames) }
       if !catalog.preloaded.isEmpty { $0.field("preloadedImages", catalog.preloaded) }
       if !catalog.outsideServers.isEmpty { $0.field("outsideServers", catalog.outsideServers) }
       if !catalog.startups.isEmpty {
@@ -227,6 +228,7 @@ extension LabConfiguration {
       guard let facts = try? ImageFacts(lockEntry: entry) else { return nil }
       catalog.imageFacts.append(facts)
     }
+    catalog.givenNames = (document["givenImages"].array ?? []).compactMap(\.string)
     catalog.preloaded = (document["preloadedImages"].array ?? []).compactMap(\.string)
     catalog.outsideServers = (document["outsideServers"].array ?? []).compactMap(\.string)
     for startup in document["startups"].array ?? [] {

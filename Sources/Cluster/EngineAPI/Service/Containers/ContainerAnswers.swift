@@ -22,9 +22,6 @@ extension SimulatedAPIResponse {
     }
     var warnings = creation.warnings
     if !namesPlatform, let warning = node.engine.platformWarning(for: id) { warnings.append(warning) }
-    if let warning = node.engine.misspellingWarning(aboutImage: creation.spec.config.value.image) {
-      warnings.append(warning)
-    }
     if let reason = node.engine.reasonForModel(ofRealContainer: id) {
       warnings.append("swarmlab: this container " + reason)
     }

@@ -69,7 +69,8 @@ struct ImagePullOperation: PendingAPIOperation {
     case .notice(.pulled(let id, let error)) where id == pull:
       pull = nil
       if let error {
-        let message = node.engine.message(ofPullError: error, for: reporter.reference)
+        var message = node.engine.message(ofPullError: error, for: reporter.reference)
+        if let notice = node.engine.noticeOfRefusal(ofImage: reporter.reference.familiar) { message += "\n" + notice }
         return finishWithError(APIError(APIError(error).cause, message), &context)
       }
       guard let image = try? node.engine.findImage(reporter.reference.familiar) else {

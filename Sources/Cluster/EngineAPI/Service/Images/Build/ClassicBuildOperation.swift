@@ -546,6 +546,7 @@ struct ClassicBuildOperation: PendingAPIOperation {
   private mutating func failBuild(
     _ failure: ClassicBuildError, _ context: inout APIResponseWriter, on node: inout SwarmNode
   ) {
+    node.mutateEngineWithoutEvents { [tags = request.tags] in $0.recordFailedBuild(of: tags) }
     if failure.needsInternet { context.reportGaps([.missingInternet], on: &node) }
     if let container = failure.container, request.alwaysRemoves { removeStepContainer(container, &context, on: &node) }
     if request.isQuiet { context.sendBody(suppressedOutput) }

@@ -109,6 +109,7 @@ struct BuildKitBuildOperation: PendingAPIOperation {
         if let rest = try executeOrDeferWorkItem(next.chore, &context, on: &node) { return prependWorkItem(rest) }
       }
     } catch {
+      node.mutateEngineWithoutEvents { [names = order.names ?? []] in $0.recordFailedBuild(of: names) }
       endBuild(with: .failed(BuildKitError(error.message, lines: lines)), &context, on: &node)
     }
   }
