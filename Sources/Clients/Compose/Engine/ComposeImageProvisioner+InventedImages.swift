@@ -7,7 +7,7 @@ extension ComposeImageProvisioner {
   /// Warns of those of the images just pulled that the project could have built.
   func warnOfInventedImages(among pulled: [String]) {
     let buildable: [String] = project.services.values.filter(\.hasBuild).compactMap(\.image)
-    for image in pulled where buildable.contains(image) && isInvented(image) {
+    for image in Set(buildable).intersection(pulled).sorted() where isInvented(image) {
       call.notices.warn("swarmlab: the pulled \(image) is a stand-in. `up --build` builds your own image.")
     }
   }

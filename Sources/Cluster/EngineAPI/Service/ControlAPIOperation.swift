@@ -4,6 +4,7 @@ import SimBase
 import SwarmManager
 import SwarmModel
 import SwarmNode
+import Workloads
 
 /// A control API request in progress, which the node passes to the leader.
 struct ControlAPIOperation: PendingAPIOperation {
@@ -54,7 +55,9 @@ struct ControlAPIOperation: PendingAPIOperation {
 
 extension Engine {
   fileprivate func warnings(about spec: ServiceSpec) -> [String] {
-    guard let image = spec.task.container?.image else { return [] }
+    guard let image = spec.task.container?.image, let reference = try? ImageReference(image),
+      config.library.value.refusesName(of: reference)
+    else { return [] }
     return noticeOfRefusal(ofImage: image).map { [$0] } ?? []
   }
 }
