@@ -85,7 +85,9 @@ extension World {
   /// must not write there.
   public func readOnlyPaths(of host: HostID) -> [String] {
     let exported: [FolderMount] = folderMounts.filter { mount in
-      guard mount.host == host, let server = mount.folder.fileSystem.node, !mount.folder.isInVolume else { return false }
+      guard mount.host == host, let server = mount.folder.fileSystem.node, !mount.folder.isInVolume else {
+        return false
+      }
       return self[HostID(server)].engine.exportsReadOnly(mount.folder.path)
     }
     guard hasLaptop, let container = fleet.container(of: host) else { return exported.map(\.target) }

@@ -240,7 +240,9 @@ extension Engine {
     }
     files.readOnly += targets.filter(\.isReadOnly).map(\.path)
     files.readOnly += readOnlyPaths(inheritedBy: mounts)
-    if nodeView != nil { files.readOnly += memory.readOnlyNodePaths[disk.containers[existing: containerNumber].id] ?? [] }
+    if nodeView != nil {
+      files.readOnly += memory.readOnlyNodePaths[disk.containers[existing: containerNumber].id] ?? []
+    }
     if disk.containers[existing: containerNumber].host.value.isReadOnly {
       // Writable mounts stay writable on a read-only root. Source: moby/moby `daemon/oci_linux.go` (`withMounts`).
       let open = ["/dev"] + targets.filter { !$0.isReadOnly }.map(\.path)

@@ -73,7 +73,8 @@ extension Engine {
 
   /// Returns what to tell a user whose image is refused only because of the lab's lists; nil for any other image.
   public func noticeOfRefusal(ofImage name: String) -> String? {
-    guard config.real == nil, config.captured == nil, let reference = try? ImageReference(name), reference.digest == nil,
+    guard config.real == nil, config.captured == nil, let reference = try? ImageReference(name),
+      reference.digest == nil,
       tags(inRepositoryOf: reference).isEmpty || !config.library.value.refusesName(of: reference),
       localImage(of: reference) == nil
     else { return nil }

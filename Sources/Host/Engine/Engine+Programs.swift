@@ -96,7 +96,8 @@ extension Engine {
       return listeningCommandID(onPort: port, of: number)
     }
     // A single program serves all ports of a reverse proxy.
-    let isProxy: Bool = if case .site(let site) = serversAndWorkers(of: number)[index].server { site.proxy != nil } else { false }
+    let isProxy: Bool =
+      if case .site(let site) = serversAndWorkers(of: number)[index].server { site.proxy != nil } else { false }
     return findOrStartServer(serviceIndex: isProxy ? 0 : index, of: number, at: now, into: &out)
   }
 

@@ -142,7 +142,8 @@ extension Engine {
     if let script {
       let path = FileTree.absolutePath(script, from: directory.isEmpty ? "/" : directory)
       // Node's entrypoint takes a word for a script only if it is no command.
-      let isFirstWord: Bool = commandLine.count > 1 && commandLine[1] == script && persona.wrappers.contains(commandLine[0])
+      let isFirstWord: Bool =
+        commandLine.count > 1 && commandLine[1] == script && persona.wrappers.contains(commandLine[0])
       if isFirstWord, !files.exists(path), !script.hasSuffix("js"), mayBeInstalled(script, in: containerNumber) {
         return .command(Array(commandLine.dropFirst()))
       }

@@ -80,7 +80,8 @@ extension Engine {
   private mutating func initializeDataFolder(
     of containerNumber: ContainerNumber, _ marker: Persona.File, at now: Instant
   ) {
-    let isBesideAccounts: Bool = FileTree.parentDirectory(of: marker.path) == FileTree.parentDirectory(of: DatabaseAccounts.path)
+    let isBesideAccounts: Bool =
+      FileTree.parentDirectory(of: marker.path) == FileTree.parentDirectory(of: DatabaseAccounts.path)
     let accounts: String? = isBesideAccounts ? DatabaseAccounts.file(for: programEnvironment(of: containerNumber)) : nil
     var files = checkOutFiles(of: containerNumber, at: now)
     defer { checkInFiles(files, of: containerNumber, at: now) }

@@ -30,7 +30,9 @@ extension WebServerDefinition {
     }
   }
 
-  private mutating func depend(on database: ImageFirstPage.Database, at address: String, in container: ProgramEnvironment) {
+  private mutating func depend(
+    on database: ImageFirstPage.Database, at address: String, in container: ProgramEnvironment
+  ) {
     let login: String? = database.login.map { login in
       DatabaseAccounts.login(
         user: container.variableOrFile(login.userVariable) ?? login.defaultUser,
@@ -39,7 +41,7 @@ extension WebServerDefinition {
     let call = OutgoingServiceRequest.connection(named: "database", to: address, greeting: login ?? "")
     switch database.failure {
     case .page(let title):
-      let text = 
+      let text =
         "The application cannot connect to its database at \(address), or cannot log in, and answers as the real one does."
       for index in routes.indices {
         routes[index].calls = [call]

@@ -40,7 +40,8 @@ extension Persona {
     site.isReloaded = isReloaded
     site.log = config.logsRequests ? site.log : nil
     site.bodyLimit = 64 << 20
-    let admin: [ContainerServiceDefinition] = config.admin.map { [ContainerServiceDefinition($0.port, $0.server)] } ?? []
+    let admin: [ContainerServiceDefinition] =
+      config.admin.map { [ContainerServiceDefinition($0.port, $0.server)] } ?? []
     return ([nil] + config.ports).map { ContainerServiceDefinition($0, .site(site)) } + admin
   }
 }

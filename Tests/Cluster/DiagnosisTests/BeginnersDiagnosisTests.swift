@@ -74,7 +74,8 @@ import Testing
   @Test("replicas that have gathered at a bind source are a risk, which no empty folder cures")
   func gatheredReplicas() throws {
     var lab = try BrokenLab(
-      workers: 1, script: "mkdir /site; web --replicas 2 --mount type=bind,src=/site,dst=/usr/share/nginx/html nginx\npass 1m")
+      workers: 1,
+      script: "mkdir /site; web --replicas 2 --mount type=bind,src=/site,dst=/usr/share/nginx/html nginx\npass 1m")
     let explanation: Explanation = try lab.explain("web")
     #expect(explanation.kinds == [.missingBindSource])
     #expect(text(of: explanation).includes("--project"))

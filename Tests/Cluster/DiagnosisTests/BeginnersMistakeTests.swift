@@ -48,14 +48,16 @@ import Testing
 
   private static let missingSource: Mistake = Mistake(
     testDescription: "a bind source that only the manager has", setup: "mkdir -p /site/css; touch /site/a.conf",
-    forms: ["/site,dst=/www", "/site/,dst=/www", "/site/css,dst=/css", "/site,dst=/www,ro", "/site/a.conf,dst=/a.conf"].map {
-      ("\(onWorker) --mount type=bind,src=\($0) nginx", "\(onManager) --mount type=bind,src=\($0) nginx")
-    })
+    forms: ["/site,dst=/www", "/site/,dst=/www", "/site/css,dst=/css", "/site,dst=/www,ro", "/site/a.conf,dst=/a.conf"]
+      .map {
+        ("\(onWorker) --mount type=bind,src=\($0) nginx", "\(onManager) --mount type=bind,src=\($0) nginx")
+      })
 
   private static let share: String = "volume-opt=type=nfs,volume-opt=o=addr=192.168.99.100,volume-opt=device=:/pool/$s"
   private static let localVolume: Mistake = Mistake(
     testDescription: "a local volume after a move",
-    setup: "mkdir -p /pool/right0 /pool/right1 /pool/right2 /pool/right3 /pool/right4; echo '/pool *(rw)' >/etc/exports",
+    setup:
+      "mkdir -p /pool/right0 /pool/right1 /pool/right2 /pool/right3 /pool/right4; echo '/pool *(rw)' >/etc/exports",
     forms: ["nginx", "redis", "httpd", "busybox sleep 1d", "ana/shop"].map { image in
       let options: String = "--stop-grace-period 1s -e D=/data \(onManager) --mount src=$s,dst=/data"
       return ("\(options) \(image)", "\(options),\(share) \(image)")
@@ -77,13 +79,13 @@ import Testing
 
   /// Starts a registry with a login, which has the images `wrong` and `right`.
   static let privateRegistry: String = """
-      docker run --rm --entrypoint htpasswd httpd:2 -Bbn -C 4 ana secret | docker secret create users -
-      create registry -p 5000:5000 \(onManager) --secret users -e REGISTRY_AUTH=htpasswd \
-      -e REGISTRY_AUTH_HTPASSWD_REALM=lab -e REGISTRY_AUTH_HTPASSWD_PATH=/run/secrets/users registry:2
-      pass 15s
-      docker login -u ana -p secret 127.0.0.1:5000; docker pull -q nginx
-      for s in wrong right; do docker tag nginx 127.0.0.1:5000/$s; docker push -q 127.0.0.1:5000/$s; done
-      """
+    docker run --rm --entrypoint htpasswd httpd:2 -Bbn -C 4 ana secret | docker secret create users -
+    create registry -p 5000:5000 \(onManager) --secret users -e REGISTRY_AUTH=htpasswd \
+    -e REGISTRY_AUTH_HTPASSWD_REALM=lab -e REGISTRY_AUTH_HTPASSWD_PATH=/run/secrets/users registry:2
+    pass 15s
+    docker login -u ana -p secret 127.0.0.1:5000; docker pull -q nginx
+    for s in wrong right; do docker tag nginx 127.0.0.1:5000/$s; docker push -q 127.0.0.1:5000/$s; done
+    """
   private static let noLogin: Mistake = Mistake(
     testDescription: "a private image without --with-registry-auth",
     setup: privateRegistry,
@@ -102,7 +104,8 @@ import Testing
   private static func wordpress(host: String = "db", network: String = "back", login: String = "ana:tea") -> String {
     let parts: [Substring] = login.split(separator: ":", omittingEmptySubsequences: false)
     let user: String = parts[0].isEmpty ? "" : "-e WORDPRESS_DB_USER=\(parts[0])"
-    return "-p $p:80 --network \(network) -e WORDPRESS_DB_HOST=\(host) \(user) -e WORDPRESS_DB_PASSWORD=\(parts[1]) wordpress"
+    return
+      "-p $p:80 --network \(network) -e WORDPRESS_DB_HOST=\(host) \(user) -e WORDPRESS_DB_PASSWORD=\(parts[1]) wordpress"
   }
   private static let noDatabase: Mistake = Mistake(
     testDescription: "a WordPress that misses its database",
@@ -113,7 +116,8 @@ import Testing
     forms: [
       (wordpress(host: "localhost"), wordpress()), (wordpress(host: "127.0.0.1"), wordpress(host: "db:3306")),
       (wordpress(network: "front"), wordpress(host: "tasks.db")),
-      (wordpress(login: "ana:coffee"), wordpress(login: "root:x")), (wordpress(login: ":x"), wordpress(login: ":x") + ":4.9"),
+      (wordpress(login: "ana:coffee"), wordpress(login: "root:x")),
+      (wordpress(login: ":x"), wordpress(login: ":x") + ":4.9"),
     ], check: answers)
 
   private static let noCommand: Mistake = Mistake(

@@ -16,7 +16,8 @@ import World
   }
 
   private func replicas(in lab: inout BrokenLab) -> [String] {
-    lab.simulation.execute(["docker", "service", "ls", "--format", "{{.Name}}:{{.Replicas}}"], on: "manager1")?.lines ?? []
+    lab.simulation.execute(["docker", "service", "ls", "--format", "{{.Name}}:{{.Replicas}}"], on: "manager1")?.lines
+      ?? []
   }
 
   private func succeeds(_ script: String, on node: String = "manager1", in lab: inout BrokenLab) -> Bool {
@@ -27,7 +28,8 @@ import World
   func installedPrograms() throws {
     var lab = try BrokenLab(
       workers: 0,
-      script: Self.build("bakery", #"FROM python:3.12-slim\nCOPY . .\nRUN pip install -r requirements.txt\nRUN pybabel compile"#)
+      script: Self.build(
+        "bakery", #"FROM python:3.12-slim\nCOPY . .\nRUN pip install -r requirements.txt\nRUN pybabel compile"#)
         + Self.build("shop", #"FROM node:22\nWORKDIR /app\nCOPY . .\nRUN npm install\nRUN npm run build"#)
         + Self.build("ui", #"FROM alpine\nRUN apk add npm nginx\nRUN npx ng build\nUSER nginx\nRUN true"#) + """
           create command bakery celery -A jobs worker; create entrypoint --entrypoint /usr/local/bin/rq bakery worker
@@ -74,7 +76,8 @@ import World
     #expect(succeeds("docker exec box ls /app/d /app/cache/b /app/tmp/c", in: &lab))
   }
 
-  @Test("an export takes writes only with the option rw", arguments: [("*(rw)", true), ("*(ro,sync)", false), ("*", false)])
+  @Test(
+    "an export takes writes only with the option rw", arguments: [("*(rw)", true), ("*(ro,sync)", false), ("*", false)])
   func exports(clients: String, takesWrites: Bool) throws {
     var lab = try BrokenLab(
       workers: 1,
@@ -83,7 +86,9 @@ import World
         worker1# mkdir /mnt/pool; mount manager1:/pool /mnt/pool
         worker1# docker volume create -o type=nfs -o o=addr=192.168.99.100 -o device=:/pool pool
         """)
-    for write in ["touch /mnt/pool/a", "docker run -v /mnt/pool:/p busybox touch /p/b", "docker run -v pool:/p busybox touch /p/c"] {
+    for write in [
+      "touch /mnt/pool/a", "docker run -v /mnt/pool:/p busybox touch /p/b", "docker run -v pool:/p busybox touch /p/c",
+    ] {
       #expect(succeeds(write, on: "worker1", in: &lab) == takesWrites, "\(write)")
     }
   }

@@ -41,7 +41,9 @@ import Testing
 
   @Test(
     "all nodes know the same endpoints after one of them was away while it was cut off",
-    arguments: [["stop", "worker1", "--for", "40s"], ["stop", "worker1", "--for", "5s"], ["kill", "worker1", "--for", "40s"]])
+    arguments: [
+      ["stop", "worker1", "--for", "40s"], ["stop", "worker1", "--for", "5s"], ["kill", "worker1", "--for", "40s"],
+    ])
   func awayWhileCutOff(fault: [String]) throws {
     var lab = try Simulation.makeSwarm(managers: 1, workers: 2, seed: 5)
     let service: JSON = [

@@ -30,7 +30,8 @@ import Testing
   @Test("each escape of sed, grep, tr and awk means what it means to the real tool")
   func recordedEscapes() throws {
     let folder: String = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
-    let rows = try String(contentsOfFile: "/\(folder)/Data/Sentences/escapes.txt", encoding: .utf8).split(separator: "\n")
+    let rows = try String(contentsOfFile: "/\(folder)/Data/Sentences/escapes.txt", encoding: .utf8).split(
+      separator: "\n")
     #expect(rows.count > 600)
     for row in rows {
       let fields: [Substring] = row.split(separator: "\t", omittingEmptySubsequences: false)

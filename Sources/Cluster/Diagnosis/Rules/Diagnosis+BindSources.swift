@@ -47,9 +47,13 @@ extension Diagnosis {
 
   /// Finds a service that has all its tasks, because they have moved on until a node had the source.
   mutating func examineGatheredTasks(of service: ObservedService) {
-    guard !service.runningTasks.isEmpty, !presentFailures(of: service).contains(where: \.lackedBindSource) else { return }
+    guard !service.runningTasks.isEmpty, !presentFailures(of: service).contains(where: \.lackedBindSource) else {
+      return
+    }
     let rejected: [ObservedTask] = service.tasks.filter { task in
-      guard task.isCurrent, task.lackedBindSource, evidence.node(named: task.node)?.takesTasks == true else { return false }
+      guard task.isCurrent, task.lackedBindSource, evidence.node(named: task.node)?.takesTasks == true else {
+        return false
+      }
       return task.stillLacksBindSource ?? !service.runningNodes.contains(task.node ?? "")
     }
     guard let group = groups(of: rejected, in: service).first else { return }

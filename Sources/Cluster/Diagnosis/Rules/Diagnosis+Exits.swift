@@ -106,7 +106,8 @@ extension Diagnosis {
       return group.finding(.killed, message, quotes: [check])
     }
     guard service.isSpecKnown else {
-      return group.finding(.killed, "\(killed) with SIGKILL, perhaps at a memory limit of that version.", quotes: [check])
+      return group.finding(
+        .killed, "\(killed) with SIGKILL, perhaps at a memory limit of that version.", quotes: [check])
     }
     guard limit > 0 else {
       let message = "\(killed)\(proof == nil ? " with SIGKILL, perhaps" : "") because the node ran out of memory."

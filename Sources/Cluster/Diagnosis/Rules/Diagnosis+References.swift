@@ -293,7 +293,8 @@ extension ObservedService {
   var listeningPorts: [UInt32]? {
     guard let all = runningTasks.lazy.compactMap(\.listeningPorts).max(by: { $0.count < $1.count }) else { return nil }
     // A port on 127.0.0.1 beside others is for the program's own use.
-    let own: [UInt16] = runningTasks.flatMap(\.loopbackPorts).filter { port in !ports.contains { $0.targetPort == port } }
+    let own: [UInt16] = runningTasks.flatMap(\.loopbackPorts).filter { port in !ports.contains { $0.targetPort == port }
+    }
     return (all.allSatisfy(own.contains) ? all : all.filter { !own.contains($0) }).map(UInt32.init)
   }
 

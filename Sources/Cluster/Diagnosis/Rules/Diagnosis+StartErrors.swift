@@ -63,7 +63,8 @@ extension Diagnosis {
         "The image \(image) does not exist in its registry\(isPinned ? " with the digest in the service" : "").\(copies)"
       let isListed: Bool = reference.map(ImageCatalog.isListed) == true
       let again = isPinned ? [service.remedy(.image(image), "Let the tag be resolved again.")] : []
-      return group.finding(.missingImage, message, quotes: quotes, remedies: again + [push] + (isListed ? overruling : []))
+      return group.finding(
+        .missingImage, message, quotes: quotes, remedies: again + [push] + (isListed ? overruling : []))
     case .loginDenied:
       let login = Remedy.run(
         [.docker(["service", "update", "--detach", "--with-registry-auth", "--force", service.name])],

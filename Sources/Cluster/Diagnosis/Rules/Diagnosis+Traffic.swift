@@ -84,7 +84,8 @@ extension Diagnosis {
         }
         let unpublished = listening.filter { number in !service.ports.contains { $0.targetPort == number } }
         var finding: Finding = Finding(
-          .wrongPort, of: .service(service.name), .outage, "\(start), which listen on \(listening.map { "\($0)" }.listed).",
+          .wrongPort, of: .service(service.name), .outage,
+          "\(start), which listen on \(listening.map { "\($0)" }.listed).",
           remedies: republish(port, of: service, to: unpublished))
         if isSpare(port, of: service) {
           finding.ownSeverity = .note

@@ -54,7 +54,8 @@ struct LogHint {
     else { return nil }
     let folder: String = place.prefix(before: " ")
     guard place.hasSuffix("(unused mount/volume)") else {
-      let advice: String = "Go back to the version that wrote the data. To upgrade, use pg_upgrade, or dump and restore."
+      let advice: String =
+        "Go back to the version that wrote the data. To upgrade, use pg_upgrade, or dump and restore."
       return LogHint(.nonZeroExit, "It has found the data of an earlier version in \(folder).", .advice(advice))
     }
     return LogHint(

@@ -15,7 +15,8 @@ extension Engine {
       let reference = try? ImageReference("\(image.persona):\(image.personaTag ?? "latest")"),
       config.library.value.imageFacts.facts(for: reference) == nil
     else { return nil }
-    let text: String = "the lab does not know whether \(reference.familiar) exists, and runs its model of \(image.persona)"
+    let text: String =
+      "the lab does not know whether \(reference.familiar) exists, and runs its model of \(image.persona)"
     return Gap(.guessedImage, text).onlyHidingFailure
   }
 

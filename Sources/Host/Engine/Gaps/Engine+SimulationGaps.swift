@@ -89,7 +89,9 @@ extension Engine {
     }
     let files = disk.machineFiles
     if files.exists("/proc/sys") || files.exists("/etc/sysctl.conf") { texts.append("kernel settings have no effect") }
-    if !exportedFolders.isEmpty { texts.append("of the clients and options in /etc/exports, only `ro` and `rw` have an effect") }
+    if !exportedFolders.isEmpty {
+      texts.append("of the clients and options in /etc/exports, only `ro` and `rw` have an effect")
+    }
     if !files.exists("/var/lib/docker/containers") {
       texts.append("images and containers stay when /var/lib/docker goes")
     }

@@ -74,7 +74,8 @@ extension ImageCatalog {
     Record(
       "mariadb", dockerfile: "MariaDB/mariadb-docker", .like("mysql"), .ports(3306), .dataVolumes("/var/lib/mysql"),
       replica, .layers(on: .otherLinux, ["ubuntu 24.04": 78_100_000, "mariadb": 252_000_000]), .releases(upTo: 13),
-      server("mariadbd", on: 3306), .program("mariadbd", "mysqld"), .implies("mariadbd"), .startChecks(.mariadb), initScripts,
+      server("mariadbd", on: 3306), .program("mariadbd", "mysqld"), .implies("mariadbd"), .startChecks(.mariadb),
+      initScripts,
       .ownTools(
         """
         gosu healthcheck.sh mariabackup mariadb mariadb-admin mariadb-backup mariadb-binlog mariadb-check mariadb-dump
