@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Writes Tests/Data/Sentences/escapes.txt: each backslash escape in each place of sed, grep, tr and awk.
 
-Run it on Debian, with busybox, gawk and mawk in PATH. A row has the family of tools, the command, its input and its output,
-or `fails`. The last two are percent-encoded.
+Run it on Debian, with busybox, gawk and mawk in PATH. A row has the family of tools, the command, its input and its
+output, or `fails`. The last two are percent-encoded.
 """
 
 import os
