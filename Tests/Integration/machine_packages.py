@@ -74,6 +74,10 @@ def other_packages_of_docker_do_no_harm(lab):
     go_back_to_28(lab)
 
 
+def the_modules_of_ubuntus_kernel_are_empty_packages(lab):
+    expect_within(apt(lab, "apt-get install -y linux-image-extra-$(uname -r)"), "1 newly installed")
+
+
 def a_playbook_for_ubuntu_installs_docker(lab):
     apt(lab, WITHOUT_DEBIAN)
     (lab.folder / "hosts.ini").write_text(lab.check("ssh-config", "--ansible"))
@@ -116,4 +120,5 @@ def pip_upgrades_a_package_of_debian(lab):
 CHECKS = [
     apt_upgrades_the_engine_unless_it_is_held_or_pinned, dpkg_is_corrected_at_boot, other_packages_of_docker_do_no_harm,
     a_playbook_for_ubuntu_installs_docker, only_dockers_repository_needs_no_signature, pip_upgrades_a_package_of_debian,
+    the_modules_of_ubuntus_kernel_are_empty_packages,
 ]

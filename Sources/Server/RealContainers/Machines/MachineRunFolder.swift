@@ -1,4 +1,5 @@
 import EmbeddedFiles
+import EngineTypes
 import SimBase
 import SimKernel
 import World
@@ -27,7 +28,9 @@ import World
     let scripts: [FileSidecarRequest] = EmbeddedFiles.machine.filter { $0.key.hasSuffix(".sh") }.map {
       write($0.value, as: $0.key, mode: 0o755)
     }
-    let packages: [FileSidecarRequest] = MachineRepository.files.map {
+    let kernel: String =
+      try await runtime.engine.requestJSON(method: "GET", target: "/version")["KernelVersion"].string ?? "0"
+    let packages: [FileSidecarRequest] = MachineRepository.files(forKernel: kernel).map {
       .file(at: location.appending($0.path), bytes: $0.bytes)
     }
     return scripts + packages + [

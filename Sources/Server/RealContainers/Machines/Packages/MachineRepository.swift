@@ -9,10 +9,15 @@ import World
 /// It has Docker's packages in the lab's versions, and the names that tutorials expect and Debian 13 lacks. No package
 /// has files, since the engine is the lab's and the client is the image's.
 enum MachineRepository {
-  /// The repository's files, by their paths in `/run/swarmlab`.
-  static let files: [(path: String, bytes: [UInt8])] = {
-    let packages: [DebianPackage] = DockerPackage.allCases.flatMap(versions(of:)) + standIns
-    let built: [(file: [UInt8], indexEntry: String)] = packages.map { $0.build() }
+  private typealias BuiltPackage = (fileName: String, file: [UInt8], indexEntry: String)
+
+  private static let packagesForAnyKernel: [BuiltPackage] =
+    (DockerPackage.allCases.flatMap(versions(of:)) + standIns).map(build)
+
+  /// Returns the repository's files, by their paths in `/run/swarmlab`. `kernel` is what `uname -r` prints.
+  static func files(forKernel kernel: String) -> [(path: String, bytes: [UInt8])] {
+    let ofKernel: [DebianPackage] = needlessKernelNames.map { needlessPackage(named: "\($0)-\(kernel.lowercased())") }
+    let built: [BuiltPackage] = packagesForAnyKernel + ofKernel.map(build)
     let index: [UInt8] = Array(built.map(\.indexEntry).joined(separator: "\n").utf8)
     let release: String = """
       Origin: swarmlab
@@ -24,9 +29,14 @@ enum MachineRepository {
 
       """
     let named: [(String, [UInt8])] =
-      zip(packages, built).map { ($0.fileName, $1.file) } + [("Packages", index), ("Release", Array(release.utf8))]
+      built.map { ($0.fileName, $0.file) } + [("Packages", index), ("Release", Array(release.utf8))]
     return named.map { ("repository/" + $0, $1) }
-  }()
+  }
+
+  private static func build(_ package: DebianPackage) -> BuiltPackage {
+    let (file, indexEntry) = package.build()
+    return (package.fileName, file, indexEntry)
+  }
 
   // MARK: Docker's packages
 
@@ -80,6 +90,13 @@ enum MachineRepository {
     "python3-software-properties", "software-properties-common",
   ]
 
+  /// Tutorials add `-$(uname -r)` to these.
+  private static let needlessKernelNames: [String] = ["linux-image-extra", "linux-modules-extra"]
+
+  private static func needlessPackage(named name: String) -> DebianPackage {
+    DebianPackage(name: name, version: standInVersion, summary: "empty, since a node does not need it")
+  }
+
   /// The packages of Ubuntu or an older Debian, each with the one that has replaced it.
   private static let successors: KeyValuePairs<String, String> = [
     "gnupg-curl": "gnupg", "liblz4-tool": "lz4", "mlocate": "plocate", "netcat": "netcat-openbsd", "ntp": "ntpsec",
@@ -87,7 +104,7 @@ enum MachineRepository {
     "python-docker": "python3-docker", "python-jsondiff": "python3-jsondiff", "python-openssl": "python3-openssl",
     "python-passlib": "python3-passlib", "python-requests": "python3-requests",
     "python-setuptools": "python3-setuptools", "python-simplejson": "python3-simplejson",
-    "python-virtualenv": "virtualenv", "python-yaml": "python3-yaml",
+    "python-virtualenv": "virtualenv", "python-yaml": "python3-yaml", "python3-distutils": "python3-setuptools",
   ]
 
   private static var standIns: [DebianPackage] {
@@ -96,9 +113,7 @@ enum MachineRepository {
         name: $0, version: standInVersion, summary: "stands for the lab's Docker",
         dependencies: [DockerPackage.engine.rawValue])
     }
-    let needless: [DebianPackage] = needlessNames.map {
-      DebianPackage(name: $0, version: standInVersion, summary: "empty, since a node does not need it")
-    }
+    let needless: [DebianPackage] = needlessNames.map(needlessPackage(named:))
     let renamed: [DebianPackage] = successors.map { name, successor in
       DebianPackage(name: name, version: standInVersion, summary: "installs \(successor)", dependencies: [successor])
     }
