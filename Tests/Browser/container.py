@@ -186,7 +186,7 @@ class Container(desk_test.Desk):
         def on_manager(line):
             return self.sh(f"docker exec real swarmlab shell manager1 -c '{line}'")
 
-        self.sh(start)
+        self.sh(start + " --node-image test-node")
         self.addCleanup(self.sh, "docker rm -f real; true")
         self.printed("real", "Dashboard")
         on_manager("docker build -q -t hello . && docker push -q hello")
@@ -208,8 +208,7 @@ class Container(desk_test.Desk):
         guide = (ROOT / "docs/guides/real-containers.md").read_text()
         start, clean_up = re.findall(r"(?m)^docker (?:run -d --name|exec) real .*", guide)
         self.sh("ln -sf ${DOCKER_HOST#unix://} /var/run/docker.sock")
-        self.sh('docker import "$SWARMLAB_MACHINE_FILES/image.tar" test-node')
-        self.sh(start.replace("--containers real", "--real --node-image test-node"))
+        self.sh(start + " --node-image test-node")
         self.addCleanup(self.sh, "docker rm -f real; true")
         self.printed("real", "Dashboard")
         printed = self.sh("docker exec real swarmlab exec manager1 sh -c 'git --version; docker node ls'")

@@ -1,4 +1,4 @@
-"""contract.py BINARY simulated|real|machines WAY...: each kind of lab gives contract.txt's results, from each way in.
+"""contract.py BINARY simulated|real WAY...: each kind of lab gives contract.txt's results, from each way in.
 
 The ways are socket, shell, ssh, labfile and terminal. The last needs the package `websockets`.
 """
@@ -13,7 +13,6 @@ from pathlib import Path
 
 from dockerd import Dockerd, isolate
 from lab_commands import LabCommands
-from machine_image import real_options
 
 LESSON_SECTION = """
 ## Step {}
@@ -98,7 +97,7 @@ def main():
         isolate()
     binary, _, *ways = sys.argv[1:]
     with contextlib.ExitStack() as stack:
-        options = real_options(sys.argv[2], stack.enter_context(Dockerd())) if is_real else []
+        options = stack.enter_context(Dockerd()).lab_options if is_real else []
         lab = stack.enter_context(LabCommands(binary, "--workers", "0", "--seed", "1", *options))
         if not is_real:
             lab.check("clock", "speed", "10")

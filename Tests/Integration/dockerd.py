@@ -1,6 +1,7 @@
 """A real Docker of a test's own: its socket, its data root and its network go with it. Needs root, dockerd and a static busybox."""
 
 import contextlib
+import fcntl
 import io
 import os
 import shlex
@@ -17,6 +18,9 @@ CANNOT_RUN = 77
 # An address for documentation (RFC 5737), which plays the internet.
 OUTSIDE = "203.0.113.1"
 HAS_CONTAINERD_STORE = os.environ.get("SWARMLAB_IMAGE_STORE") == "containerd"
+# The tool `machines` makes the files of this image, and names their folder.
+NODE_IMAGE = "test-node"
+MACHINE_FILES = os.environ.get("SWARMLAB_MACHINE_FILES")
 
 
 def skip(why):
@@ -52,12 +56,30 @@ def busybox():
     return packed.getvalue()
 
 
-class Dockerd:
-    """An engine that has the image `busybox`, and has shown that it can run it."""
+def data_with_node_image():
+    """Returns an archive of an engine's data with `NODE_IMAGE`. An import takes ten times as long as unpacking that."""
+    version = subprocess.check_output(["dockerd", "--version"], text=True).split()[2].rstrip(",")
+    path = f"{MACHINE_FILES}/data-{version}-{'containerd' if HAS_CONTAINERD_STORE else 'classic'}.tar"
+    with open(path + ".lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not os.path.exists(path):
+            with Dockerd(has_node_image=False) as engine:
+                engine.import_node_image()
+                engine.ask("DELETE", "/containers/stranger")
+                engine.ask("DELETE", "/images/busybox")
+            subprocess.run(["tar", "-cf", path + ".part", "-C", engine.root, "--exclude=data/network", "data"], check=True)
+            os.rename(path + ".part", path)
+            shutil.rmtree(engine.root)
+    return path
 
-    def __init__(self, enter=(), flags=(), parent="/run"):
+
+class Dockerd:
+    """An engine that has the image `busybox`, and has shown that it can run it. Its real labs get `NODE_IMAGE`."""
+
+    def __init__(self, enter=(), flags=(), parent="/run", has_node_image=True):
         """`enter` are the words of a command that runs dockerd, `flags` more for dockerd itself, and `parent` gets its folder."""
         self.enter, self.flags, self.parent = list(enter), list(flags), parent
+        self.has_node_image = has_node_image and MACHINE_FILES is not None
 
     def __enter__(self):
         # The default folder is in memory: overlays need a file system below them that is no overlay.
@@ -66,6 +88,9 @@ class Dockerd:
         self.host = "unix://" + self.socket
         with open(self.root + "/daemon.json", "w") as file:
             file.write('{"features": {"containerd-snapshotter": %s}}' % str(HAS_CONTAINERD_STORE).lower())
+        if self.has_node_image:
+            subprocess.run(["tar", "-xf", data_with_node_image(), "-C", self.root], check=True)
+            os.environ["SWARMLAB_NODE_IMAGE"] = NODE_IMAGE
         self.start()
         if HAS_CONTAINERD_STORE and "snapshotter" not in str(self.ask("GET", "/info")["DriverStatus"]):
             skip("this Docker has no containerd image store")
@@ -82,6 +107,22 @@ class Dockerd:
                 break
             time.sleep(0.1)
         return self
+
+    def import_node_image(self):
+        archive = MACHINE_FILES + "/image.tar.gz"
+        connection = Node(self.socket, version="")
+        connection.connect()
+        connection.sock.settimeout(600)
+        with open(archive, "rb") as body:
+            headers = {"Content-Type": "application/x-tar", "Content-Length": str(os.path.getsize(archive))}
+            connection.request("POST", f"/images/create?fromSrc=-&repo={NODE_IMAGE}", body, headers)
+        answer = connection.getresponse().read()
+        assert b"sha256:" in answer, answer
+
+    @property
+    def lab_options(self):
+        """The options of `up` for a real lab on this engine."""
+        return ["--real", "--context", self.host]
 
     def start(self):
         places = {"data-root": "data", "exec-root": "exec", "pidfile": "pid", "config-file": "daemon.json"}

@@ -1,4 +1,4 @@
-"""fault_contract.py BINARY simulated|real|machines [WAY...]: a fault does the same in each kind of lab, or says so.
+"""fault_contract.py BINARY simulated|real [WAY...]: a fault does the same in each kind of lab, or says so.
 
 A client on manager1 asks a service on worker1 for a page. The outages take the ways in of contract.py in turn. A lab
 file and the terminal inject their fault too, while a node has no `swarmlab` for that.
@@ -13,7 +13,6 @@ import sys
 from contract import WAYS, in_terminal, through_labfile
 from dockerd import Dockerd, isolate
 from lab_commands import LabCommands, eventually, expect, expect_within, run_checks
-from machine_image import real_options
 
 PAGE_BYTES = 2000
 # The server is a child of the main process, as the workers of most servers are.
@@ -157,7 +156,7 @@ def main():
     if FaultLab.is_real:
         isolate()
     with contextlib.ExitStack() as stack:
-        options = real_options(sys.argv[2], stack.enter_context(Dockerd())) if FaultLab.is_real else []
+        options = stack.enter_context(Dockerd()).lab_options if FaultLab.is_real else []
         lab = stack.enter_context(FaultLab(sys.argv[1], "--workers", "1", "--seed", "1", *options))
         if not lab.is_real:
             lab.check("clock", "speed", "10")

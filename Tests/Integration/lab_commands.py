@@ -55,10 +55,13 @@ class LabCommands(Lab):
 def eventually(observe):
     """Waits until a function returns something true, and returns that."""
     deadline = time.monotonic() + DEADLINE_SECONDS
-    while not (seen := observe()):
-        assert time.monotonic() < deadline, "the condition never held"
-        time.sleep(0.3)
-    return seen
+    while True:
+        began = time.monotonic()
+        if seen := observe():
+            return seen
+        assert began < deadline, "the condition never held"
+        # A look through a machine costs as much CPU time as it takes, which the awaited work needs.
+        time.sleep(min(max(0.3, 2 * (time.monotonic() - began)), 2))
 
 
 def expect(found, expected):

@@ -5,8 +5,7 @@ import sys
 import time
 from pathlib import Path
 
-import machine_image
-from dockerd import Dockerd, isolate
+from dockerd import NODE_IMAGE, Dockerd, isolate
 from lab_commands import LabCommands
 
 NODES = [f"worker{number}" for number in range(1, 8)]
@@ -27,8 +26,8 @@ def own_mebibytes(engine, container):
 
 def main():
     isolate()
-    with Dockerd() as engine, LabCommands(sys.argv[1], *machine_image.import_image(engine), "--workers", "7") as lab:
-        run = f"docker -H {engine.host} run --rm {machine_image.IMAGE} true"
+    with Dockerd() as engine, LabCommands(sys.argv[1], *engine.lab_options, "--workers", "7") as lab:
+        run = f"docker -H {engine.host} run --rm {NODE_IMAGE} true"
         plain = ["shell", "--allow-host", engine.host, "-c", run]
         # The shell only finds a `docker`, so its own time is taken off.
         runs, firsts, laters = [], [], []

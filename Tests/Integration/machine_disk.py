@@ -9,8 +9,7 @@ import os
 import random
 import sys
 
-import machine_image
-from dockerd import Dockerd, isolate
+from dockerd import NODE_IMAGE, Dockerd, isolate
 from lab_commands import LabCommands, eventually, expect, expect_within, run_checks
 
 FOLDERS = ["/data/db", "/srv/app", "/usr/local/shop", "/var/www/html"]
@@ -160,7 +159,7 @@ def a_machine_of_1_4_is_converted(lab, engine):
     lab.check("stop")
     tags = [tag for image in engine.ask("GET", "/images/json") for tag in image["RepoTags"] or []]
     (repository,) = {tag.split(":")[0] for tag in tags if tag.startswith("swarmlab-held-")}
-    old = {"Image": machine_image.IMAGE, "Cmd": ["sh", "-ec", MACHINE_OF_1_4]}
+    old = {"Image": NODE_IMAGE, "Cmd": ["sh", "-ec", MACHINE_OF_1_4]}
     engine.ask("POST", "/containers/create?name=old", old)
     engine.ask("POST", "/containers/old/start")
     expect(engine.ask("POST", "/containers/old/wait")["StatusCode"], 0)
@@ -175,7 +174,7 @@ def main():
     isolate()
     seed, round_count = map(int, sys.argv[2:] or [1, 1])
     print(f"machine_disk.py BINARY {seed} {round_count}", flush=True)
-    with Dockerd() as engine, DiskLab(sys.argv[1], *machine_image.import_image(engine), "--workers", "1") as lab:
+    with Dockerd() as engine, DiskLab(sys.argv[1], *engine.lab_options, "--workers", "1") as lab:
         # A prune spares the image of a running container.
         sleeper = {"Image": "busybox", "Cmd": ["sleep", "9999"], "StopSignal": "KILL"}
         engine.ask("POST", "/containers/create?name=user", sleeper)

@@ -2,6 +2,7 @@
 
 from pathlib import Path
 
+from dockerd import NODE_IMAGE
 from lab_commands import eventually, expect, expect_within
 
 # `serve ADDRESS PORT` returns as soon as the server listens. `try_bind` prints `free` or the error.
@@ -102,7 +103,7 @@ def a_variable_names_the_image_of_new_machines(lab):
     lab.environment["SWARMLAB_NODE_IMAGE"] = "busybox"
     said = lab.run("up", "--real", "--context", lab.engine.host, "--name", "other").stdout
     expect_within(said, "the image busybox cannot be a node's")
-    del lab.environment["SWARMLAB_NODE_IMAGE"]
+    lab.environment["SWARMLAB_NODE_IMAGE"] = NODE_IMAGE
 
 
 CHECKS = [

@@ -1,6 +1,7 @@
 """mock_engine.py SOCKET LOG [SWARM_STATE]: a fake engine that has the image `app`, one password, and starts nothing.
 
 Each request becomes a line of LOG, which is created once the socket listens. It ends with the process that started it.
+It is too old for machines, unless a file LOG.recent exists.
 """
 
 import base64
@@ -19,7 +20,8 @@ ARCHITECTURE = "amd64" if platform.machine() == "x86_64" else "arm64"
 
 def response(path, query, body):
     if path == "/version":
-        return 200, {"ApiVersion": "1.51", "Os": "linux", "Arch": ARCHITECTURE}
+        version = "1.51" if os.path.exists(sys.argv[2] + ".recent") else "1.44"
+        return 200, {"ApiVersion": version, "Os": "linux", "Arch": ARCHITECTURE}
     if path == "/info":
         return 200, {"Swarm": {"LocalNodeState": sys.argv[3] if sys.argv[3:] else "inactive"}}
     if path == "/auth":

@@ -3,7 +3,6 @@
 import sys
 from pathlib import Path
 
-import machine_image
 from dockerd import Dockerd, isolate
 from lab_commands import LabCommands, expect
 
@@ -13,7 +12,7 @@ BOOT_ID = "/proc/sys/kernel/random/boot_id"
 
 def main():
     isolate()
-    with Dockerd() as engine, LabCommands(sys.argv[1], *machine_image.import_image(engine)) as lab:
+    with Dockerd() as engine, LabCommands(sys.argv[1], *engine.lab_options) as lab:
         expect(lab.check("exec", "manager1", "head", BOOT_ID).strip(), Path(BOOT_ID).read_text().strip())
         expect(lab.shell(f"docker run --rm busybox cat {BOOT_ID} 2>/dev/null"), Path(BOOT_ID).read_text().strip())
 

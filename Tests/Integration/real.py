@@ -228,7 +228,7 @@ isolate()
 binary, mode = sys.argv[1:]
 with Dockerd() as engine:
     before = belongings()
-    lab = Lab(binary, "--workers", "2", "--context", engine.host, "--containers", "real")
+    lab = Lab(binary, "--workers", "2", *engine.lab_options)
     try:
         lab.environment["DOCKER_CONFIG"] = lab.root + "/docker"
         folder = Path(lab.root, "demo")

@@ -95,7 +95,7 @@ def main():
         folders = [os.path.dirname(shutil.which(name)) for name in ["postgres", "iperf3", "redis-server"]]
         settings = ["USER postgres", "ENV TMPDIR=/data", f"ENV PATH={':'.join(folders)}:/bin"]
         import_image(engine, "tools", fill_tools, settings)
-        with LabCommands(sys.argv[1], "--workers", "2", "--containers", "real", "--context", engine.host) as lab:
+        with LabCommands(sys.argv[1], "--workers", "2", *engine.lab_options) as lab:
             engine.ask("POST", "/networks/create", {"Name": "wire"})
             lab.shell("docker network create -d overlay --attachable wire")
             plain = Node(engine.socket, version="")

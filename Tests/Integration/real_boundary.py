@@ -143,7 +143,7 @@ def main():
     isolate()
     with Dockerd() as engine:
         outside.make_users_objects(engine)
-        options = ["--workers", "1", "--containers", "real", "--context", engine.host]
+        options = ["--workers", "1", *engine.lab_options]
         with outside.unchanged(engine) as port, LabCommands(sys.argv[1], *options) as lab:
             checks = [
                 a_push_goes_to_the_labs_registry, other_ways_out_are_closed, outputs_reach_the_client,

@@ -86,9 +86,13 @@ def buildkit_on_the_laptop_takes_large_and_piped_contexts(lab, engine):
 
 def the_built_in_client_gets_buildkit(lab, engine):
     def build_on_node(steps, flags=""):
-        script = f"mkdir -p kit; cat >kit/Dockerfile; echo 6*7 >key; docker build -t own {flags} kit || echo FAILED"
-        return lab.shell(script, text="FROM busybox\n" + steps)
+        (lab.folder / "context").mkdir(exist_ok=True)
+        (lab.folder / "context/Dockerfile").write_text("FROM busybox\n" + steps)
+        (lab.folder / "key").write_text("6*7\n")
+        done = lab.run("docker", "--name", "own", "build", "-t", "own", *flags.split(), "context")
+        return done.stdout + ("FAILED" if done.returncode else "")
 
+    del lab.environment["DOCKER_BUILDKIT"]
     steps = engine.buildkit_step("bc </run/secrets/key >/result", "--mount=type=secret,id=key")
     expect_within(build_on_node(steps, "--secret id=key,src=key"), "=> [", "2/2] RUN")
     expect(lab.shell("docker run --rm own cat /result"), "42")
@@ -133,7 +137,7 @@ def a_node_may_have_more_cpus_than_the_engine(lab, engine):
 def main():
     isolate()
     with Dockerd() as engine:
-        options = ["--workers", "1", "--containers", "real", "--context", engine.host]
+        options = ["--workers", "1", *engine.lab_options]
         before = outside.objects(engine)
         with LabCommands(sys.argv[1], *options, "--cpus", "512") as lab:
             checks = [

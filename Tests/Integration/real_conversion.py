@@ -114,7 +114,7 @@ def down_removes_what_an_interrupted_conversion_has_left(binary, engine):
         lab.check(*"exec manager1 docker build -q -t app .".split())
         words = [lab.binary, *CONVERT, "--context", engine.host]
         with subprocess.Popen(words, env=lab.environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE) as child:
-            eventually(lambda: engine.ask("GET", "/containers/json"))
+            eventually(lambda: "sleep 999" in str(engine.ask("GET", "/containers/json")))
             child.kill()
         expect_within(str(outside.objects(engine)), "swarmlab-held")
         # The engine itself ends a build whose client has gone.

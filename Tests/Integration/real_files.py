@@ -1,13 +1,11 @@
-"""real_files.py BINARY [SEED STEPS]: real containers keep their files on their nodes, and reach none of the computer.
+"""real_files.py BINARY [CHECK...]: real containers keep their files on their nodes, and reach none of the computer.
 
 contract.py has what simulated containers do too.
 """
 
-import random
 import re
 import shlex
 import sys
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from dockerd import Dockerd, isolate
@@ -15,6 +13,12 @@ from lab_commands import LabCommands, expect, expect_within, run_checks
 
 RUN = "docker run -q --rm"
 KEEP = "docker run -q -d --stop-signal KILL"
+COMPOSE_FILE = """
+services:
+  one: {image: "docker:dind", volumes: ["./stack:/stack", "pool:/pool", "./daemon.json:/etc/docker/daemon.json"]}
+  two: {image: "docker:dind", volumes: ["./stack:/stack:ro", "pool:/pool"]}
+volumes: {pool: {}}
+"""
 
 
 def each_node_has_its_own_folders(lab, engine):
@@ -64,34 +68,28 @@ def volume_options_work(lab, engine):
     expect(lab.shell(f"{RUN} -v /var/lib/docker/volumes/sites/_data/blog:/www busybox cat /www/post"), "first")
 
 
-def simulated_containers_share_the_files(lab, engine):
-    """No shell runs on the node here, since that alone would refresh the lab's copy."""
-
-    def run(image, script):
-        return lab.check("exec", "manager1", *RUN.split(), "-v", "both:/b", "--entrypoint", "sh", image, "-c", script)
-
-    run("busybox", "echo real >/b/one")
-    expect(run("registry:2", "cat /b/one; echo model >/b/two"), "real")
-    expect(run("busybox", "cat /b/two"), "model")
+def a_model_gets_a_snapshot_and_its_writes_arrive(lab, engine):
+    lab.shell(f"{RUN} -v both:/b busybox sh -c 'echo real >/b/log; echo old >/b/gone'")
+    lab.shell(f"{KEEP} --name model -v both:/b -v /srv/both:/s registry:2")
+    expect_within(lab.check("status"), "it has a snapshot of /b", "it has a snapshot of /s")
+    lab.shell("echo machine >/srv/both/page")
+    expect(lab.shell("docker exec model sh -c 'cat /b/log /s/page; echo model >>/b/log; rm /b/gone'"), "real\nmachine")
+    lab.shell("docker exec model sh -c 'mkdir /s/new; mv /s/page /s/new'; docker rm -f model")
+    expect(lab.shell(f"{RUN} -v both:/b busybox sh -c 'ls /b; cat /b/log'").split(), ["log", "real", "model"])
+    expect(lab.shell("cd /srv/both; find . -type f; cat new/page").split(), ["./new/page", "machine"])
 
 
 def large_folders_stay_on_the_engine(lab, engine):
     before = lab.stored_bytes
-    script = "echo small >/d/settings; for i in $(seq 40); do head -c 1000000 /dev/urandom >/d/page$i; done"
-    run = f"{RUN} -v /srv/database:/d -w /d busybox sh -c"
-    lab.check("exec", "manager1", *run.split(), script)
-    found = lab.shell("cd /srv/database; cat settings; stat -c %s page1; ls | wc -l")
-    expect(found.split(), ["small", "1000000", "41"])
+    script = "echo small >settings; for i in $(seq 40); do head -c 1000000 /dev/urandom >page$i; done"
+    lab.shell(f"{RUN} -v /srv/database:/d -w /d busybox sh -c '{script}'")
+    model = f"{RUN} -v /srv/database:/d -w /d --entrypoint sh registry:2 -c"
+    expect(lab.shell(f"{model} 'cat settings; stat -c %s page1; ls | wc -l'").split(), ["small", "1000000", "41"])
     assert lab.stored_bytes - before < 1_000_000, lab.stored_bytes - before
-    for command in [
-        "cat page1", "cp page1 copy", "tar cf /tmp/backup .", "mv /srv/database /srv/old", "echo >>page1",
-        "docker config create page page1",
-    ]:
-        found = lab.shell(f"cd /srv/database; {command} || echo failed")
-        expect_within(found, "Only a real container can read", "failed")
-    lab.shell("rm /srv/database/page[2-9]*; chmod 600 /srv/database/page1")
-    found = lab.shell(f"{run} 'stat -c %s,%a page1; ls | wc -l; rm page*'")
-    expect(found.split(), ["1000000,600", "12"])
+    for command in ["cat page1", "cp page1 copy", "echo >>page1"]:
+        expect_within(lab.shell(f"{model} '{command} || echo failed'"), "Only a real container can read", "failed")
+    lab.shell(f"{model} 'rm page[2-9]*; chmod 600 page1'")
+    expect(lab.shell("cd /srv/database; stat -c %s,%a page1; ls | wc -l; rm page*").split(), ["1000000,600", "12"])
 
 
 def a_folder_is_shared_with_the_running_lab(lab, engine):
@@ -119,67 +117,46 @@ def an_uploaded_folder_is_mounted(lab, engine):
     (lab.folder / "site").mkdir()
     for text in ["first", "second"]:
         (lab.folder / "site/page").write_text(text)
-        lab.check("shell", "--only-nodes", "-c", "scp -r site deploy@manager1:")
-        expect(lab.shell(f"{RUN} -v /home/deploy/site:/www busybox cat /www/page"), text)
+        lab.check("shell", "--only-nodes", "-c", "scp -r site ubuntu@manager1:")
+        expect(lab.shell(f"{RUN} -v /home/ubuntu/site:/www busybox cat /www/page"), text)
 
 
-def random_script(generator, writer, step_count):
-    """Each step has a token of its own, and prints what it has done if it has succeeded."""
-    lines, files = [], ["none"]
-    for step in range(step_count):
-        token, folder = f"{writer}{step}", generator.choice(["in", "out"])
-        removed = generator.choice(files[-3:])
-        command, report = generator.choice([
-            (f"echo {token} >>log", f"wrote {token}"),
-            (f"mkdir -p {folder} && echo {token} >>{folder}/log", f"wrote {token}"),
-            (f"mkdir -p {folder} && echo {token} >{folder}/{token}", f"wrote {token}"),
-            (f"mv {folder} moved-{token}", f"made moved-{token}"),
-            (f"mv log moved-{token}", f"made moved-{token}"),
-            (f"mkdir lock{step // 20}", f"made lock{step // 20}"),
-            (f"mkdir -p {folder} && sleep 0.1 && rmdir {folder}", "emptied"),
-            (f"rm {removed}", f"removed {Path(removed).name}"),
-        ])
-        if command.endswith(f"/{token}"):
-            files.append(f"{folder}/{token}")
-        lines.append(f"{command} && echo {report}; sleep 0.0{generator.randrange(5)}")
-    return "\n".join(lines)
+def the_nodes_of_a_compose_file_share_the_laptops_files(lab, engine):
+    (lab.folder / "stack").mkdir()
+    (lab.folder / "stack/page").write_text("first")
+    (lab.folder / "daemon.json").write_text('{"labels": ["from=laptop"]}')
+    (lab.folder / "lab.yml").write_text(COMPOSE_FILE)
 
+    def on(node, script):
+        return lab.check("exec", "--name", "composed", node, "sh", "-ec", script).split()
 
-def shells_and_a_program_share_a_folder(lab, engine):
-    """On a real file system, what a command has acknowledged is there exactly once, and what has failed is not."""
-    seed, step_count = map(int, sys.argv[2:] or [1, 100])
-    print(f"real_files.py BINARY {seed} {step_count}", flush=True)
-    generator = random.Random(seed)
-    lab.shell(f"{KEEP} --name real -v /srv/race:/race -w /race busybox sleep 9999")
-    lab.shell(f"{KEEP} --name model -v /srv/race:/race -w /race registry:2")
-    commands = {
-        "real": ["docker", "exec", "real", "sh", "-c", random_script(generator, "real", 3 * step_count)],
-        "model": ["docker", "exec", "model", "sh", "-c", random_script(generator, "model", step_count)],
-        "shell": ["sh", "-c", "cd /srv/race\n" + random_script(generator, "shell", step_count)],
-    }
-    with ThreadPoolExecutor() as pool:
-        reports = "\n".join(pool.map(lambda words: lab.check("exec", "manager1", *words), commands.values()))
-    written, removed, made = (re.findall(rf"(?m)^{verb} (\S+)$", reports) for verb in ["wrote", "removed", "made"])
-    for writer in commands:
-        expect_within(reports, f"wrote {writer}", f"made moved-{writer}")
-    for place in ["docker exec real sh -c '{}'", "cd /srv/race; {}"]:
-        tokens = lab.shell(place.format("find . -type f | xargs cat")).split()
-        expect(sorted(tokens), sorted(set(written) - set(removed)))
-        expect(sorted(lab.shell(place.format("ls | grep -e moved -e lock")).split()), sorted(made))
+    lab.check("up", "--name", "composed", "-f", "lab.yml", *engine.lab_options)
+    copy = f"git init -q /tmp/real; {RUN} -v /stack:/s busybox cp /s/page /s/copy; cat /stack/copy"
+    expect(on("one", copy), ["first"])
+    (lab.folder / "stack/page").write_text("second")
+    on("one", "echo pooled >/pool/note")
+    expect(on("two", "cat /stack/page; echo; cat /pool/note; touch /stack/x 2>/dev/null || echo read-only"),
+           ["second", "pooled", "read-only"])
+    expect_within(lab.check("status", "--name", "composed"), "writes such as /stack/copy do not reach your folder")
+    for command in ["stop", "up"]:
+        lab.check(command, "--name", "composed")
+    expect(on("one", "ls /stack; cat /pool/note"), ["copy", "page", "pooled"])
+    expect(on("one", "docker info -f '{{.Labels}}'"), ["[from=laptop]"])
+    lab.check("down", "--name", "composed")
 
 
 def main():
     isolate()
     with Dockerd() as engine:
         containers = engine.ask("GET", "/containers/json?all=1")
-        with LabCommands(sys.argv[1], "--workers", "1", "--containers", "real", "--context", engine.host) as lab:
+        with LabCommands(sys.argv[1], "--workers", "1", *engine.lab_options) as lab:
             checks = [
                 each_node_has_its_own_folders, links_stay_on_the_node, volume_options_work,
-                simulated_containers_share_the_files, large_folders_stay_on_the_engine,
+                a_model_gets_a_snapshot_and_its_writes_arrive, large_folders_stay_on_the_engine,
                 a_renamed_folder_stays_mounted, an_uploaded_folder_is_mounted,
-                a_folder_is_shared_with_the_running_lab, shells_and_a_program_share_a_folder,
+                a_folder_is_shared_with_the_running_lab, the_nodes_of_a_compose_file_share_the_laptops_files,
             ]
-            run_checks(checks[-1:] if sys.argv[2:] else checks, lab, engine)
+            run_checks([check for check in checks if check.__name__ in sys.argv[2:] or not sys.argv[2:]], lab, engine)
         expect([row["Id"] for row in engine.ask("GET", "/containers/json?all=1")], [row["Id"] for row in containers])
         expect(engine.ask("GET", "/volumes")["Volumes"] or [], [])
 

@@ -95,7 +95,7 @@ CHANGES = {
         {"build_step": "cmp index.html Dockerfile"}, {"first_command": "no-such-tool"},
     ],
 }
-BATCH_SIZE = 8
+BATCH_SIZE = 4
 WELL_MODELLED = {"run.sh": "docker service create -d --name site -p 8000:80 nginx:alpine\n"}
 
 

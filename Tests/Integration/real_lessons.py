@@ -1,4 +1,4 @@
-"""real_lessons.py BINARY PREFIX real|machines [NUMBER...]: built-in lab files with real containers, or real machines.
+"""real_lessons.py BINARY PREFIX [NUMBER...]: built-in lab files in real labs.
 
 No registry is needed. Python, Flask and Redis come from the conda environment PREFIX, and BusyBox serves the web pages.
 """
@@ -11,14 +11,12 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import machine_image
 from dockerd import Dockerd, isolate
 from lab_commands import expect
 from real_images import add_folder, add_path, add_program, add_text, import_image
 
 LABS = Path(__file__).resolve().parents[2] / "labs"
-NUMBERS = {"real": ["001", "004", "118"], "machines": ["000", "001", "002", "003", "004"]}
-SETTINGS = {"real": "containers: real", "machines": f"real: true\nnode-image: {machine_image.IMAGE}"}
+NUMBERS = ["000", "001", "002", "003", "004", "118"]
 SERVER = "CMD trap exit TERM; httpd -f & wait"
 JAVA = "#!/bin/sh\ntrap exit TERM; echo up >/index.html; httpd -f -p $2 -h / & wait\n"
 JAVA_PORTS = {
@@ -66,9 +64,9 @@ def import_images(engine, prefix):
             f'CMD ["java", "-Djava.security.egd=file:/dev/./urandom", "{port}"]')
 
 
-def with_real_programs(tutorial, kind):
+def with_real_programs(tutorial):
     """Lets the commands that only look wait for their output, and leaves an image's size open."""
-    text = tutorial.replace("images: strict\n", "").replace("seed: 1\n", f"seed: 1\n{SETTINGS[kind]}\n")
+    text = tutorial.replace("images: strict\n", "").replace("seed: 1\n", "seed: 1\nreal: true\n")
     text = text.replace("52.5MB", "...")
     # Real programs take their own time, so tasks may be placed differently.
     text = re.sub(r"\S+( +Running +Running)", r"...\1", text)
@@ -84,17 +82,21 @@ def with_real_clients(tutorial):
     """Allows for the ways in which a machine's programs differ from the tutorial's."""
     # Tutorial 004 shows the output of Compose 1.
     text = re.sub(r"(?m)^(\$ docker-compose .*\n)(?:(?!\$ |```).*\n)+", r"\1...\n", tutorial)
+    # The client of the tests' image has other words for a misspelt command.
+    text = text.replace("docker: unknown command: docker serivce\n\nRun 'docker --help' for more information", "...")
+    # The two streams of an exec arrive in any order.
+    text = re.sub(r"(?m)(hashcorp/http-echo:latest\n)(?:(?!\$ |```).*\n)+", r"\1...\n", text, count=1)
     # Without a terminal, curl shows its progress.
     text = text.replace("$ curl http", "$ curl -s http")
     # The client creates a stack's services in the order of a Go map.
     return re.sub(r"(?m)^\$ docker stack deploy [^#\n]*$", r"\g<0>   # any order", text)
 
 
-def run_lab_file(binary, number, kind, folder, engine):
+def run_lab_file(binary, number, folder, engine):
     source = next(path for path in LABS.glob(number + "-*.lab.md") if ".ko." not in path.name)
     copy = Path(folder, source.name)
-    text = with_real_clients(source.read_text()) if kind == "machines" else source.read_text()
-    copy.write_text(text if number == "118" else with_real_programs(text, kind))
+    text = source.read_text()
+    copy.write_text(text if number == "118" else with_real_programs(with_real_clients(text)))
     environment = dict(os.environ, SWARMLAB_HOME=folder + "/labs", XDG_RUNTIME_DIR=folder, DOCKER_HOST=engine.host)
     verb = "test" if number == "118" else "run"
     return subprocess.run([binary, "lab", verb, "--real", copy], env=environment, timeout=600, check=False).returncode
@@ -102,14 +104,12 @@ def run_lab_file(binary, number, kind, folder, engine):
 
 def main():
     isolate()
-    binary, prefix, kind = sys.argv[1], Path(sys.argv[2]), sys.argv[3]
-    numbers = sys.argv[4:] or NUMBERS[kind]
+    binary, prefix = sys.argv[1], Path(sys.argv[2])
+    numbers = sys.argv[3:] or NUMBERS
     os.environ["PATH"] = f"{prefix}/bin:{os.environ['PATH']}"
     with Dockerd() as engine, tempfile.TemporaryDirectory() as folder, ThreadPoolExecutor() as pool:
         import_images(engine, prefix)
-        if kind == "machines":
-            machine_image.import_image(engine)
-        statuses = pool.map(lambda number: run_lab_file(binary, number, kind, folder, engine), numbers)
+        statuses = pool.map(lambda number: run_lab_file(binary, number, folder, engine), numbers)
         expect(list(statuses), [0] * len(numbers))
         expect([row["Names"] for row in engine.ask("GET", "/containers/json?all=1")], [["/stranger"]])
         expect(list(Path(folder).glob("labs/*/lab.json")), [])

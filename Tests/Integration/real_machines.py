@@ -10,13 +10,13 @@ import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-import machine_image
 import machine_packages
+import machine_repository
 import machine_servers
 import machine_units
 import outside
 from classroom import Student
-from dockerd import OUTSIDE, Dockerd, isolate
+from dockerd import NODE_IMAGE, OUTSIDE, Dockerd, isolate
 from lab_commands import LabCommands, eventually, expect, expect_within, run_checks
 
 ADDRESSES = {"manager1": "192.168.99.100", "worker1": "192.168.99.101", "worker2": "192.168.99.102"}
@@ -41,6 +41,11 @@ $ ssh ubuntu@manager1 'id -un; pwd'
 ubuntu
 /home/ubuntu
 ```
+"""
+EXPERIMENT = """
+stacks: stack.yml
+cluster: {managers: 1, workers: 0}
+scenarios: [{name: look, for: 1s, steps: [{check: git --version && docker node ls, timeout: 2m}]}]
 """
 
 
@@ -203,7 +208,7 @@ def a_failed_restore_changes_no_rule_and_no_fault(lab):
 
 
 def a_real_nginx_proxies_to_the_mesh(lab):
-    with machine_image.repository() as use_repository:
+    with machine_repository.repository() as use_repository:
         lab.on("worker1", f"{use_repository}; apt-get install -y -qq nginx")
     expect(lab.on("worker1", "systemctl is-active nginx"), "active")
     lab.on("worker1", f"echo '{PROXY_SITE}' >/etc/nginx/sites-enabled/default; systemctl restart nginx")
@@ -373,9 +378,9 @@ def a_bad_image_changes_nothing(lab):
     assert "other" not in lab.check("ls")
 
 
-def real_containers_get_machines(lab):
+def a_converted_node_keeps_its_files(lab):
     options = ["--context", lab.engine.host, "--name", "other"]
-    lab.check("up", "--containers", "real", "--workers", "0", *options)
+    lab.check("up", "--name", "other", "--workers", "0")
     write = "echo a >/root/a; docker run -q --rm -v /data:/d -v old:/v busybox sh -c 'echo b >/d/b; echo c >/v/c'"
     lab.check("exec", "--name", "other", "manager1", "sh", "-c", write)
     own = "/usr/share/nginx/html/index.html /lib/systemd/system/shop.service /usr/bin/tool /etc/motd /etc/profile"
@@ -383,13 +388,30 @@ def real_containers_get_machines(lab):
     lab.check("exec", "--name", "other", "manager1", "sh", "-c", write)
     write = "adduser -D ann; adduser -D bob; echo 'ann:hash:1::::::' >>/etc/shadow"
     lab.check("exec", "--name", "other", "manager1", "sh", "-c", write)
-    lab.check("up", "--node-image", machine_image.IMAGE, *options)
+    lab.check("up", "--node-image", NODE_IMAGE, *options)
     accounts = lab.check("exec", "--name", "other", "manager1", "cat", "/etc/shadow")
     expect_within(accounts, "ann:hash:", "bob:")
     read = f"grep -l '# mine' {own}; grep -q PATH /etc/profile && . /etc/os-release && echo $ID"
     expect(lab.check("exec", "--name", "other", "manager1", "sh", "-c", read).split(), [*own.split(), "debian"])
     read = "git --version >/dev/null && cat a /data/b && docker run --rm -v old:/v busybox cat /v/c"
     expect(lab.check("exec", "--name", "other", "manager1", "sh", "-c", read).split(), ["a", "b", "c"])
+    for name in ["other", "other-simulated"]:
+        lab.check("down", "--name", name)
+
+
+def an_experiment_checks_on_a_machine(lab):
+    (lab.folder / "stack.yml").write_text("services: {idle: {image: busybox, command: sleep 999, stop_signal: KILL}}")
+    (lab.folder / "look.yml").write_text(EXPERIMENT)
+    lab.check("experiment", "look.yml", "--name", "other", *lab.engine.lab_options)
+
+
+def a_mixed_lab_has_machines_too(lab):
+    lab.check("up", "--name", "other", "--workers", "0", "--containers", "mixed", "--context", lab.engine.host)
+    run = "docker run -q --rm -v data:/data"
+    script = f"""git init -q site; {run} alpine sh -c 'echo model >/data/note'
+        {run} -l swarmlab.real=true busybox cat /data/note /proc/sys/kernel/random/boot_id"""
+    found = lab.check("exec", "--name", "other", "manager1", "sh", "-ec", script)
+    expect(found.split(), ["model", Path("/proc/sys/kernel/random/boot_id").read_text().strip()])
     lab.check("down", "--name", "other")
 
 
@@ -402,14 +424,15 @@ CHECKS = [
     ssh_is_real, *machine_packages.CHECKS, *machine_units.CHECKS, a_server_is_prepared_as_usual,
     a_missing_source_rejects_a_task,
     the_dashboard_reaches_the_machine, a_backup_restores_the_swarm, a_lab_file_asks_for_machines,
-    docker_machine_makes_one, a_bad_image_changes_nothing, real_containers_get_machines,
+    docker_machine_makes_one, a_bad_image_changes_nothing, a_converted_node_keeps_its_files,
+    an_experiment_checks_on_a_machine, a_mixed_lab_has_machines_too,
 ]
 
 
 def main():
     isolate()
     with Dockerd() as engine:
-        options = machine_image.import_image(engine) + ["--workers", "2", "--project", tempfile.mkdtemp(dir="/run")]
+        options = engine.lab_options + ["--workers", "2", "--project", tempfile.mkdtemp(dir="/run")]
         with outside.unchanged(engine), MachineLab(sys.argv[1], *options) as lab:
             lab.engine = engine
             for node in ADDRESSES:

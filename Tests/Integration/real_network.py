@@ -148,8 +148,7 @@ def dead_peer(lab):
 
 def main():
     isolate()
-    options = ["--workers", "1", "--containers", "real", "--context"]
-    with Dockerd() as engine, LabCommands(sys.argv[1], *options, engine.host) as lab:
+    with Dockerd() as engine, LabCommands(sys.argv[1], "--workers", "1", *engine.lab_options) as lab:
         lab.shell("docker network create -d overlay --attachable net")
         lab.shell("docker run -d --name client --network net --stop-signal KILL busybox sleep 9999")
         lab.check(

@@ -55,11 +55,15 @@ for extra in range(counts["never"], 1 << 30):
 """
 
 
+def read_log(lab, *words):
+    return lab.run("exec", "worker1", "docker", "logs", *words).stdout
+
+
 def start_store(lab, name):
     """Returns what the store has kept, once it writes again."""
     options = ["-d", "--name", name, "-v", "data:/data"]
     lab.check("exec", "worker1", "docker", "run", *options, "python:3.12-alpine", "python", "-c", STORE)
-    log = eventually(lambda: re.match(r"kept (.*)\nsynced", lab.shell(f"docker logs {name}", on="worker1")))
+    log = eventually(lambda: re.match(r"kept (.*)\nsynced", read_log(lab, name)))
     return {way: int(count) for way, count in re.findall(r"(\w+)=(\d+)", log[1])}
 
 
@@ -67,8 +71,7 @@ def cut_power(lab, name, *options):
     """Returns the command's output, and the store's last counts of synced and of written records."""
     output = lab.check("chaos", "power-cut", "worker1", *options)
     lab.check("chaos", "restart", "worker1")
-    command = f"docker logs --tail 3 {name}"
-    log = eventually(lambda: re.findall(r"synced (\d+) written (\d+)\n", lab.shell(command, on="worker1") + "\n"))
+    log = eventually(lambda: re.findall(r"synced (\d+) written (\d+)\n", read_log(lab, "--tail", "3", name)))
     return output, *map(int, log[-1])
 
 
@@ -83,7 +86,7 @@ def main():
         skip(f"{DISK} is not on ext4, which alone tells what is synced")
     with tempfile.TemporaryDirectory(dir=DISK, ignore_cleanup_errors=True) as folder, Dockerd(parent=folder) as engine:
         import_images(engine, prefix)
-        with LabCommands(binary, "--workers", "1", "--containers", "real", "--context", engine.host) as lab:
+        with LabCommands(binary, "--workers", "1", *engine.lab_options) as lab:
             start_store(lab, "store0")
             for number in range(count + 1):
                 time.sleep(rng.uniform(0, 0.5))

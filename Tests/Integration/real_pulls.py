@@ -150,7 +150,7 @@ def a_pull_has_only_the_login_of_its_request(lab, engine, registry):
     expect(registry.logins, set())
     expect(end_of_task(lab, "passed-on", image, "--with-registry-auth"), "Complete")
     # The engine has the image now, and the manager has not.
-    for script in [f"docker run {image}", f"echo FROM {image} | docker build -"]:
+    for script in [f"docker run {image}", f"echo FROM {image} | DOCKER_BUILDKIT=0 docker build -"]:
         expect_within(lab.shell(script), "pull access denied")
     in_container = "docker run -q --rm -v /var/run/docker.sock:/s docker:cli docker -H unix:///s"
     expect_within(lab.shell(f"{in_container} pull {image}"), "pull access denied")
@@ -173,7 +173,8 @@ def the_users_own_images_need_no_login_unless_they_are_private(lab, engine, regi
 def a_build_has_the_login_of_its_client(lab, engine, registry):
     for builder, step in {"classic": "RUN true", "buildkit": "RUN --mount=type=tmpfs,target=/t true"}.items():
         dockerfile = f"FROM {registry.publish(builder, **{NATIVE: builder})}\n{step}\n"
-        build = f"docker build -q -t private - >/dev/null && {RUN} private || echo FAILED"
+        docker = f"DOCKER_BUILDKIT={int(builder == 'buildkit')} docker"
+        build = f"{docker} build -q -t private - >/dev/null 2>&1 && {RUN} private || echo FAILED"
         expect_within(lab.shell(build, text=dockerfile), "FAILED")
         lab.shell(f"docker login -u ann -p right {registry.address}")
         expect(lab.shell(build, text=dockerfile), builder)
@@ -187,8 +188,10 @@ def a_rate_limit_names_docker_login(lab, engine, registry):
     image = registry.publish("limited", **{NATIVE: "never"})
     registry.is_limited = True
     expect_within(lab.shell(f"docker pull {image}"), "run `docker login`")
+    del lab.environment["DOCKER_BUILDKIT"]
     for step in ["RUN true", "RUN --mount=type=tmpfs,target=/t true"]:
-        expect_within(lab.shell("docker build -", text=f"FROM {image}\n{step}\n"), "run `docker login`")
+        built = lab.run("docker", "--name", "own", "build", "-", text=f"FROM {image}\n{step}\n")
+        expect_within(built.stdout, "run `docker login`")
     registry.is_limited = False
 
 
@@ -216,7 +219,7 @@ def main():
     ]
     # The BuildKit of Docker 20.10 speaks plain HTTP only to a registry that is listed with its scheme.
     with PublicRegistry() as registry, Dockerd(flags=["--insecure-registry", "http://" + registry.address]) as engine:
-        with LabCommands(sys.argv[1], "--workers", "1", "--containers", "real", "--context", engine.host) as lab:
+        with LabCommands(sys.argv[1], "--workers", "1", *engine.lab_options) as lab:
             run_checks(checks, lab, engine, registry)
         expect([name for name in outside.objects(engine)["images"] if name.startswith("swarmlab")], [])
         registry.shutdown()

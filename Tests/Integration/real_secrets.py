@@ -94,7 +94,7 @@ def secrets_go_with_their_containers() -> None:
 isolate()
 with Dockerd() as engine, tempfile.TemporaryDirectory() as folder:
     shared = Path(folder)
-    lab = Lab(sys.argv[1], "--workers", "0", "--context", engine.host, "--containers", "real", "--share", folder)
+    lab = Lab(sys.argv[1], "--workers", "0", *engine.lab_options, "--share", folder)
     try:
         lab.environment["DOCKER_CONFIG"] = lab.root + "/docker"
         (shared / "Dockerfile").write_text(DOCKERFILE)

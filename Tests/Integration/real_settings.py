@@ -29,7 +29,7 @@ def a_capability_is_left_out_and_reported(lab, engine):
 
 
 def the_advised_label_runs_a_refused_container_as_a_model(lab, engine):
-    for option in ["--privileged", "--cap-add SYS_ADMIN", "--cap-add all", "--device /dev/fuse", "--network host"]:
+    for option in ["--privileged", "--cap-add SYS_ADMIN", "--cap-add all", "--device /dev/fuse", "--pid host"]:
         expect_within(lab.shell(f"docker run --rm {option} busybox true"), "swarmlab.real=false")
         expect(lab.shell(f"docker run --rm -l swarmlab.real=false {option} busybox echo model"), "model")
     engine.ask("POST", "/commit?container=stranger&repo=nginx")
@@ -55,7 +55,7 @@ def a_restart_policy_outlasts_the_engine(lab, engine):
     engine.process.terminate()
     engine.process.wait(60)
     expect_within(json.loads(lab.check("status", "--json"))["realEngineAbsence"], "does not answer")
-    eventually(lambda: int(lab.shell("docker inspect -f '{{.RestartCount}}' kept")) > 2)
+    eventually(lambda: int(lab.check(*"exec manager1 docker inspect -f {{.RestartCount}} kept".split())) > 2)
     lab.check("exec", "manager1", "docker", "stop", "stopped")
     engine.start()
     eventually(lambda: lab.shell("docker exec kept echo back") == "back")

@@ -70,7 +70,7 @@ def main():
     hide = 'for folder in "$0" "$1"; do busybox mount -t tmpfs none "$folder" || exit; done; shift; exec "$@"'
     folders = [LAB_FOLDER, os.path.dirname(os.path.realpath(sys.argv[1]))]
     with Dockerd(enter=["unshare", "--mount", "sh", "-c", hide, *folders]) as engine:
-        with LabCommands(sys.argv[1], "--workers", "0", "--containers", "real", "--context", engine.host) as lab:
+        with LabCommands(sys.argv[1], "--workers", "0", *engine.lab_options) as lab:
             flags = "--stop-signal KILL -v /var/run/docker.sock:/agent.sock -v /srv/site:/www"
             lab.check(*f"exec manager1 docker run -d --name agent {flags} busybox sleep 9999".split())
             checks = [

@@ -115,17 +115,12 @@ def check_limits_of_socket(lab, engine):
     docker(lab, f"run -d --name agent --stop-signal KILL {mounts} busybox sleep 999", "worker1")
     agent = socket_in_container(engine, "agent")
     assert agent.ask("GET", "/info")[1]["Name"] == "worker1"
-    for settings in [{"Privileged": True}, {"NetworkMode": "host"}]:
+    for settings in [{"Privileged": True}, {"PidMode": "host"}]:
         _, made = agent.ask("POST", "/containers/create", {"Image": "busybox", "Cmd": ["true"], "HostConfig": settings})
         assert "cannot" in agent.ask("POST", f"/containers/{made['Id']}/start")[1]["message"]
     assert docker(lab, f"run --rm -v {engine.root}:/x busybox ls /x", "worker1") == ""
     for path in ["/build?networkmode=host", "/images/load", "/images/create?fromSrc=-", "/grpc"]:
         assert socket_in_container(engine, "agent").ask("POST", path)[0] == 403
-
-
-def check_host_network_is_refused(lab, engine):
-    docker(lab, "service create -d --name raw --network host --restart-condition none busybox true")
-    wait_for(lambda: docker(lab, "service ps raw --no-trunc"), lambda text: "cannot have the network `host`" in text)
 
 
 def check_server_restart(lab, engine):
@@ -141,7 +136,7 @@ def main():
     isolate()
     with Dockerd() as engine:
         import_images(engine)
-        lab = Lab(sys.argv[1], "--workers", "1", "--context", engine.host, "--containers", "real")
+        lab = Lab(sys.argv[1], "--workers", "1", *engine.lab_options)
         try:
             lab.environment["DOCKER_CONFIG"] = lab.root + "/docker"
             Path(lab.root, "stack.yml").write_text(STACK)
@@ -150,7 +145,6 @@ def main():
                 check_database_outage,
                 check_monitoring_runs_as_model,
                 check_limits_of_socket,
-                check_host_network_is_refused,
                 check_server_restart,
             ]:
                 began = time.monotonic()

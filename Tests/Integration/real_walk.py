@@ -1,8 +1,10 @@
-"""real_walk.py BINARY [SEED ROUNDS]: a seeded walk through all that can happen to a lab with real containers.
+"""real_walk.py BINARY [SEED ROUNDS]: a seeded walk through all that can happen to a real lab, from its conversion on.
 
-A dictionary is the model of a bound folder and a volume on one node. Each round has every event once, after some
-changes of files. Nothing outside the lab may change: the engine's own objects and tags, what the user has committed
-from the lab's containers, the user's Docker configuration, and a mock of production.
+A dictionary is the model of a bound folder and a volume on one node. The model also knows whether the node's machine
+has an installed program. Each round has every event once, after some changes of files.
+
+Nothing outside the lab may change: the engine's own objects and tags, what the user has committed from the lab's
+containers, the user's Docker configuration, and a mock of production.
 """
 
 import base64
@@ -23,7 +25,7 @@ from users_commits import UsersCommits
 FOLDERS = {"/b": "/srv/walk", "/v": "/var/lib/docker/volumes/walk/_data"}
 RUN = f"docker run -q -d --stop-signal KILL --name walker -v /srv/walk:/b -v walk:/v -v large:/l {USERS_IMAGE}"
 LESSON = "---\nnodes: {managers: 1, workers: 0}\n---\n\n## Begin\n\n```console\n$ echo hello\nhello\n```\n"
-# The lab has no copy of a file of this size.
+# No snapshot has a file of this size.
 LARGE_BYTES = 17_000_000
 USERS_TAG = "release"
 PLANTED_LOGIN = base64.b64encode(b"me:planted-login").decode()
@@ -35,6 +37,8 @@ PLANT_PASSWORDS = f"""
     docker service update -d --secret-rm gone job; docker secret rm gone
 """
 ARCHITECTURE = "arm64" if platform.machine() == "aarch64" else "amd64"
+OF_LABS = '?all=1&filters={"label":["swarmlab.owner"]}'
+OF_BRIEF = '?all=1&filters={"label":["swarmlab.name=brief"]}'
 
 
 class Walk:
@@ -46,10 +50,17 @@ class Walk:
         self.random = random.Random(seed)
         self.labs = Path(lab.root, "labs")
         self.model = {}
+        self.is_installed = False
         self.step = 0
 
     def on_node(self, script):
         return self.lab.check("exec", "worker1", "sh", "-ec", script)
+
+    def convert(self):
+        self.on_node("mkdir -p /srv/walk; printf simulated >/srv/walk/a")
+        self.model["/b", "a"] = "simulated"
+        self.lab.check("up", *self.engine.lab_options)
+        self.lab.check("down", "--name", "own-simulated")
 
     def set_up(self):
         (self.lab.folder / "Dockerfile").write_text('FROM busybox\nRUN echo built >/image\nCMD ["sleep", "9999"]\n')
@@ -73,6 +84,14 @@ class Walk:
             expected = sorted(f"{name}:{text}" for (folder, name), text in self.model.items() if folder == inside)
             expect(self.on_node(f"docker exec -w {inside} walker sh -c '{listing}'").split(), expected)
             expect(self.on_node(f"cd {on_node}; {listing}").split(), expected)
+        self.outlive_a_container()
+        expect(self.lab.run("exec", "worker1", "installed").returncode == 0, self.is_installed)
+
+    def outlive_a_container(self):
+        """The sweep after a container's removal must spare the machine. A new boot would empty /run."""
+        self.on_node(f"touch /run/before-sweep; docker run --rm --name brief {USERS_IMAGE} true")
+        eventually(lambda: not self.engine.ask("GET", "/containers/json" + OF_BRIEF))
+        self.on_node("rm /run/before-sweep")
 
     def change(self):
         self.step += 1
@@ -88,6 +107,8 @@ class Walk:
         in_container = f"docker exec -w {folder} walker sh -c '{script}'"
         self.on_node(self.random.choice([in_container, f"cd {FOLDERS[folder]}; {script}"]))
         self.model.update({(folder, name): text for name, text in files.items()})
+        self.on_node("ln -sf /usr/bin/true /usr/local/bin/installed")
+        self.is_installed = True
 
     def kill_server(self):
         self.lab.kill_and_wait()
@@ -107,6 +128,7 @@ class Walk:
         self.lab.check("chaos", "wipe", "worker1")
         self.lab.run("chaos", "restart", "worker1")
         self.model.clear()
+        self.is_installed = False
         eventually(lambda: self.lab.run("exec", "worker1", "docker", "ps").returncode == 0)
         self.set_up()
 
@@ -121,22 +143,17 @@ class Walk:
         self.lab.check("exec", "manager1", "docker", "service", "rm", "job")
 
     def prune_engine(self):
-        self.on_node("true")  # The lab's copy is refreshed for a shell.
+        """The lab has no copy of a machine's files, so it loses them with its volumes, and says so."""
         self.lab.check("stop")
-        of_labs = '?all=1&filters={"label":["swarmlab.owner"]}'
-        self.engine.ask("POST", "/containers/prune" + of_labs)
-        for volume in self.engine.ask("GET", "/volumes" + of_labs)["Volumes"]:
+        self.engine.ask("POST", "/containers/prune" + OF_LABS)
+        for volume in self.engine.ask("GET", "/volumes" + OF_LABS)["Volumes"]:
             self.engine.ask("DELETE", "/volumes/" + volume["Name"])
         for command in ["up", "status"]:
-            expect_within(self.lab.check(command), "/srv/walk", "/var/lib/docker/volumes/large/_data", "/lost+found")
-        self.on_node("docker start walker")
-        # No program starts on the lab's copy, which lacks the large file.
-        expect(self.on_node("docker exec walker find /b /v /l -type f"), "")
-        for (folder, name), text in self.model.items():
-            expect(self.on_node(f"cat /lost+found{FOLDERS[folder]}/{name}"), text)
-        self.on_node("rm -rf /lost+found")
-        self.model.clear()
+            expect_within(self.lab.check(command), "its machine's files and packages")
+        self.on_node("docker rm -f walker; docker volume rm walk large; " + RUN)
         self.write_large_file()
+        self.model.clear()
+        self.is_installed = False
 
     def replace(self):
         (self.lab.folder / "lesson.lab.md").write_text(LESSON)
@@ -238,14 +255,14 @@ def main():
         outside.make_users_objects(engine)
         engine.ask("POST", "/images/create?tag=latest&fromImage=" + registry.publish("app", **{ARCHITECTURE: "old"}))
         engine.ask("POST", f"/images/{USERS_IMAGE}/tag?repo={USERS_TAG}")
-        options = ["--workers", "1", "--containers", "real", "--context", engine.host]
         with (
             outside.unchanged(engine) as port,
             UsersCommits(engine) as commits,
-            LabCommands(sys.argv[1], *options) as lab,
+            LabCommands(sys.argv[1], "--workers", "1") as lab,
         ):
             client = UsersClient(lab, production, registry.address)
             walk = WalkBesideProduction(client, registry, lab, engine, commits, port, seed)
+            walk.convert()
             walk.set_up()
             commits.plant("walker")
             for _ in range(round_count):

@@ -30,7 +30,7 @@ def measure(lab, title, *words):
 def main():
     isolate()
     megabytes = int(sys.argv[2]) if sys.argv[2:] else 1000
-    with Dockerd() as engine, LabCommands(sys.argv[1], "--containers", "real", "--context", engine.host) as lab:
+    with Dockerd() as engine, LabCommands(sys.argv[1], *engine.lab_options) as lab:
         for size in [0, megabytes]:
             lab.shell(f"{RUN} 'dd if=/dev/urandom of=/data/table bs=1MB count={size}'")
             digest = lab.shell(f"{RUN} 'md5sum /data/table'")

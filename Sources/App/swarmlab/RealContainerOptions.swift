@@ -8,16 +8,20 @@ import OSSupport
 import RealContainers
 import SimBase
 
-/// The options that choose which containers run on a real Docker engine, and on which engine.
+/// The options that make a lab real, and that choose its engine and which of its containers run there.
 struct RealContainerOptions: ParsableArguments {
   enum ContainerMode: String, ExpressibleByArgument, CaseIterable {
     case simulated, real, mixed
   }
 
+  @Flag(
+    name: .customLong("real"),
+    help: "Run the containers on your own Docker engine, where each node is a real Debian machine.")
+  var asksForReal: Bool = false
   @Option(
     help: ArgumentHelp(
-      "Where containers run. `real` runs all of them on your own Docker engine. `mixed` runs only those of --real-image, and "
-        + "those with the label \(RealContainerSelector.label)=true.", valueName: "kind"))
+      "`real` is the same as --real. With `mixed`, the only real containers are those of --real-image, and those with "
+        + "the label \(RealContainerSelector.label)=true.", valueName: "kind"))
   var containers: ContainerMode?
   @Option(
     help: ArgumentHelp(
@@ -34,13 +38,23 @@ struct RealContainerOptions: ParsableArguments {
     help: ArgumentHelp(
       "Let real containers bind-mount this folder of your computer. Can be repeated.", valueName: "folder"))
   var share: [String] = []
+  @Option(
+    help: ArgumentHelp(
+      "Like --real, with this image for the machines. (default: $SWARMLAB_NODE_IMAGE, or swarmlab's own)",
+      valueName: "image"))
+  var nodeImage: String?
 
-  /// Whether `--containers` or `--real-image` is on the command line.
-  var areGiven: Bool { containers != nil || !realImage.isEmpty }
-  /// Whether the options ask for real containers.
+  /// Whether an option says where containers run.
+  var areGiven: Bool { containers != nil }
+  /// Whether the options ask for a real lab.
   var areWanted: Bool { areGiven && containers != .simulated }
 
-  func validate() throws {
+  /// Afterwards `containers` has what all the options say.
+  mutating func validate() throws {
+    if containers == .simulated, asksForReal || nodeImage != nil {
+      throw ValidationError("--containers simulated makes no real lab: leave out --real and --node-image.")
+    }
+    if let nodeImage { try Self.requireImageName(nodeImage, givenBy: "--node-image ") }
     if !realImage.isEmpty, let containers, containers != .mixed {
       throw ValidationError(
         "--real-image chooses some containers, and --containers \(containers) all: give one of them.")
@@ -51,11 +65,33 @@ struct RealContainerOptions: ParsableArguments {
     if let folder = share.first(where: { !$0.hasPrefix("/") }) {
       throw ValidationError("--share \(folder): give an absolute path, such as \"$PWD\".")
     }
+    if !realImage.isEmpty { containers = .mixed }
+    if containers == nil, asksForReal || nodeImage != nil { containers = .real }
+  }
+
+  /// Returns the image for new machines: that of the option, of a lab file or of the variable. Nil means swarmlab's own.
+  func machineImage(ofLabFile fromFile: String? = nil) throws -> String? {
+    if let named = nodeImage ?? fromFile { return named }
+    guard let named = CommandLineIO.environmentVariable("SWARMLAB_NODE_IMAGE"), !named.isEmpty else { return nil }
+    try Self.requireImageName(named, givenBy: "SWARMLAB_NODE_IMAGE=")
+    return named
+  }
+
+  /// Returns whether `--node-image` asks for other machines than these.
+  func namesOtherImage(than machines: RealMachineSettings?) -> Bool {
+    guard let nodeImage, let machines else { return false }
+    return nodeImage != machines.image
+  }
+
+  private static func requireImageName(_ name: String, givenBy source: String) throws {
+    if (try? ImageReference(name)) == nil {
+      throw ValidationError("\(source)\(name.printable): name an image, such as me/node:1.")
+    }
   }
 
   /// Throws if folders are shared with a lab that will have no real containers.
   func requireRealContainersForShares() throws {
-    if !areWanted, !share.isEmpty { throw ValidationError("--share is for real containers: add --containers real.") }
+    if !areWanted, !share.isEmpty { throw ValidationError("--share is for real containers: add --real.") }
   }
 
   /// Returns the real-container settings for the lab in this folder, or nil if the options do not ask for real

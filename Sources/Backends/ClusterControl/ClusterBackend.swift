@@ -39,8 +39,6 @@ package protocol ClusterBackend: SchedulerClock {
 
   /// Returns a node's files, or nil if the backend cannot access them.
   func files(of node: String) -> FileTree?
-  /// Returns which of the files that were last fetched the real engine owns; nil without real containers.
-  func realPaths(of node: String) -> [String]?
   func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) throws(LabError)
   /// Returns the files of a node's real machine; nil for a node with a simulated shell.
   func realMachine(of node: String) -> (any RealMachineFiles)?
@@ -81,7 +79,6 @@ extension ClusterBackend {
   }
 
   package func files(of node: String) -> FileTree? { nil }
-  package func realPaths(of node: String) -> [String]? { nil }
   package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) {}
   package func withFastForwardedClock<Result>(after delay: Duration, _ body: () -> Result) -> Result { body() }
   package func makeCopy() -> (any ClusterBackend)? { nil }

@@ -16,11 +16,9 @@ public struct LabDocument: Sendable, Equatable {
   public var hasStrictImages = false
   /// Whether a check that passes on a model is undecided: `models: strict`. The images are then strict too.
   public var hasStrictModels: Bool = false
-  /// Whether the lab file sets `containers: real`, and so needs a Docker engine.
+  /// Whether the lab file sets `real: true` or `containers: real`, and so needs a Docker engine.
   public var hasRealContainers: Bool = false
-  /// Whether the lab file sets `real: true`. Its nodes are then real machines, and its containers real too.
-  public var hasRealMachines: Bool = false
-  /// The image of those machines, from `node-image:`; nil for swarmlab's own.
+  /// The image of the nodes' machines, from `node-image:`; nil for swarmlab's own.
   public var nodeImage: String?
   /// Whether the lab file sets `exercises: independent`. Students can then skip any exercise, and a solved exercise
   /// stays solved.

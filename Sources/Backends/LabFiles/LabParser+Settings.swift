@@ -51,16 +51,14 @@ extension LabParser {
     for setting in given where setting.key == "dockerd" { try addDaemonFlags(setting) }
   }
 
-  private mutating func requireConsistentMachines(among settings: [FrontMatterSetting]) throws(LabFileError) {
-    for setting in settings {
-      if setting.key == "node-image", !document.hasRealMachines {
-        throw LabFileError(line: setting.line, "node-image is the image of real machines: add `real: true`")
-      }
-      if setting.key == "containers", document.hasRealMachines, !document.hasRealContainers {
-        throw LabFileError(line: setting.line, "real machines have real containers: leave this line out")
-      }
+  private func requireConsistentMachines(among settings: [FrontMatterSetting]) throws(LabFileError) {
+    if let image = settings.first(where: { $0.key == "node-image" }), !document.hasRealContainers {
+      throw LabFileError(line: image.line, "node-image is the image of real machines: add `real: true`")
     }
-    if document.hasRealMachines { document.hasRealContainers = true }
+    guard let containers = settings.first(where: { $0.key == "containers" }),
+      containers.text.lowercased() != "real", document.hasRealContainers
+    else { return }
+    throw LabFileError(line: containers.line, "real machines have real containers: leave this line out")
   }
 
   private mutating func apply(_ setting: FrontMatterSetting) throws(LabFileError) {
@@ -85,12 +83,12 @@ extension LabParser {
       guard ["real", "simulated"].contains(value.lowercased()) else {
         throw LabFileError(line: setting.line, "containers must be real or simulated, not \(value)")
       }
-      document.hasRealContainers = value.lowercased() == "real"
+      if value.lowercased() == "real" { document.hasRealContainers = true }
     case "real":
       guard let isReal = Bool(value.lowercased()) else {
         throw LabFileError(line: setting.line, "real must be true or false, not \(value)")
       }
-      document.hasRealMachines = isReal
+      if isReal { document.hasRealContainers = true }
     case "node-image": document.nodeImage = value.trimmed()
     case "exercises":
       guard ["independent", "cumulative", "guided"].contains(value) else {

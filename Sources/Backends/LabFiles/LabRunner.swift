@@ -188,7 +188,7 @@ package final class LabRunner {
 
   /// A simulated machine's failure shows in the commands that read the file. A real machine can fail in more ways.
   private func writeFileReturningFailedStep(_ block: FileCodeBlock) -> LabCommandResult? {
-    guard let error = writeFileReturningError(block), document.hasRealMachines else { return nil }
+    guard let error = writeFileReturningError(block), document.hasRealContainers else { return nil }
     return LabCommandResult(
       file: file, line: block.line, machine: block.machine, script: "cat >" + block.path.shellWord, expected: [],
       actual: ["swarmlab: " + error], status: 1, verdict: .failed)

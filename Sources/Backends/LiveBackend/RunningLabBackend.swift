@@ -27,7 +27,6 @@ package final class RunningLabBackend: ClusterBackend {
   private var clock: (state: JSON, readAt: Instant) = (.null, .zero)
   private var knownNodes: [ClusterNode] = []
   private var knownFiles: [String: (mark: String, tree: FileTree)] = [:]
-  private var knownRealPaths: [String: [String]] = [:]
   private var exchanges: [any InFlightHTTPRequest] = []
   /// The state of fast-forwarding: the wall time at which skipping begins, and the virtual time skipped so far. Nil
   /// when the clock is not being fast-forwarded.
@@ -134,20 +133,14 @@ package final class RunningLabBackend: ClusterBackend {
   package func files(of node: String) -> FileTree? {
     let headers = [HTTPHeader("Swarmlab-Node", node), HTTPHeader("If-None-Match", knownFiles[node]?.mark ?? "")]
     guard let answer = try? control.send(EngineRequest("GET", "/files", headers: headers)) else { return nil }
-    func paths(inHeader name: String) -> [String] {
-      (answer.header(name) ?? "").split(separator: " ").compactMap {
+    if let mark = answer.header("ETag"), var tree = FileTree(archived: answer.body) {
+      tree.readOnly = (answer.header("Swarmlab-Read-Only") ?? "").split(separator: " ").compactMap {
         Base64.decode(String($0)).map { String(decoding: $0, as: UTF8.self) }
       }
-    }
-    if hasRealContainers { knownRealPaths[node] = paths(inHeader: "Swarmlab-Real") }
-    if let mark = answer.header("ETag"), var tree = FileTree(archived: answer.body) {
-      tree.readOnly = paths(inHeader: "Swarmlab-Read-Only")
       knownFiles[node] = (mark, tree)
     }
     return knownFiles[node]?.tree
   }
-
-  package func realPaths(of node: String) -> [String]? { knownRealPaths[node] }
 
   package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) throws(LabError) {
     _ = try control.send(
@@ -155,7 +148,7 @@ package final class RunningLabBackend: ClusterBackend {
   }
 
   package func realMachine(of node: String) -> (any RealMachineFiles)? {
-    if plan.real?.machines == nil { return nil }
+    if plan.real == nil { return nil }
     guard (knownNodes.first { $0.name == node } ?? nodes.first { $0.name == node })?.hasRealMachine == true else {
       return nil
     }

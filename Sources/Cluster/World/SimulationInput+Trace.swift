@@ -133,7 +133,6 @@ extension RealDockerEngineEvent {
     case .lostFiles(let fileSystem):
       hasher.mixEnumCase("lostFiles")
       hasher.mix(fileSystem.archived())
-    case .confirmedFileEdits(let id, let failure): hasher.mixEnumCase("confirmedFileEdits \(id) \(failure ?? "")")
     case .changedFiles(let fileSystem, let changes):
       hasher.mixEnumCase("changedFiles")
       hasher.mix(fileSystem.archived() + changes.archived())

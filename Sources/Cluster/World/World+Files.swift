@@ -25,19 +25,20 @@ extension World {
   }
 
   mutating func applyFileChanges(_ changes: FileTreeChanges, to host: HostID) {
+    changeDisk(of: host) { $0.store(changes, on: host) }
+  }
+
+  /// Runs a change of a node's files, and tells all that depends on them.
+  mutating func changeDisk(of host: HostID, _ change: (inout World) -> Void) {
     wakeHealthChecks(of: host)
     wakeProbes(using: .cluster)
-    store(changes, on: host)
+    change(&self)
     syncNodeAndContainerFiles(afterEventAt: host)
     if !folderMounts.isEmpty { syncFolderMounts() }
   }
 
   private mutating func store(_ changes: FileTreeChanges, on host: HostID) {
-    let before = changes.operations.isEmpty ? nil : self[host].engine.hostFiles
-    nodeSlots[host].node.applyFileChanges(changes)
-    if let before, let edit = HostFileEdit(changes.operations, before: before, after: self[host].engine.hostFiles) {
-      realActions.append((host, .editFiles(edit)))
-    }
+    sendingWrites(to: fileSystemsWithRealFiles(on: host)) { $0.nodeSlots[host].node.applyFileChanges(changes) }
   }
 
   mutating func changeFiles(of host: HostID, _ change: (inout FileTree) -> Void) {

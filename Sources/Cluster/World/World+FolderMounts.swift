@@ -4,7 +4,7 @@ import SimBase
 import SimKernel
 import SwarmNode
 
-/// A folder of another node, or the lab's project folder, that a node shows at a path of its own.
+/// A folder of another node or of the laptop, or the lab's project folder, that a node shows at a path of its own.
 package struct FolderMount: Sendable {
   package let host: HostID
   package let target: String
@@ -14,6 +14,8 @@ package struct FolderMount: Sendable {
   /// The two file systems when their changes were last passed on.
   var seenOnNode: FileTree = FileTree()
   var seenOnServer: FileTree = FileTree()
+
+  var pathOnNode: LabPath { LabPath(target, in: .disk(node: host.index)) }
 }
 
 /// Keeps the nodes' mounted folders equal to their sources. Each write is passed on before the next event.
@@ -27,9 +29,14 @@ extension World {
 
   /// Returns where a path of a node's disk has its files.
   package func followingFolderMounts(_ path: LabPath) -> LabPath {
-    let enclosing = folderMounts.filter { LabPath($0.target, in: .disk(node: $0.host.index)).contains(path) }
+    let enclosing = folderMounts.filter { $0.pathOnNode.contains(path) }
     guard let mount = enclosing.last else { return path }
     return mount.folder.appending(String(path.path.dropFirst(mount.target.count)))
+  }
+
+  /// Returns whether a node has a mount from its boot on, and for good: the project, or a mount of its container.
+  package func isBootMount(_ mount: FolderMount) -> Bool {
+    mount.folder == Self.projectFolder || mount.folder.fileSystem.node == laptop.index
   }
 
   mutating func mountProject(on host: HostID) {
@@ -71,6 +78,7 @@ extension World {
     let hiddenNames: [String] = (try? self[host].engine.machineFiles.listDirectory(Self.hiddenFolders)) ?? []
     for name in hiddenNames { detachFolder(at: PercentEncoding.decodeText(name), on: host) }
     mountProject(on: host)
+    mountFoldersOfContainer(on: host)
     mountTableEntriesAtBoot(on: host)
   }
 
@@ -95,6 +103,7 @@ extension World {
   private func isConnected(_ mount: FolderMount) -> Bool {
     guard isPoweredOn(mount.host) else { return false }
     guard let server = mount.folder.fileSystem.node.map({ HostID($0) }), server != mount.host else { return true }
+    if server == laptop { return true }
     return isPoweredOn(server) && canExchangePackets(between: mount.host, and: server)
   }
 
@@ -104,8 +113,11 @@ extension World {
     let changes = files.changes(in: mount.target, since: mount.seenOnNode, movedTo: mount.folder.path)
     folderMounts[index].seenOnNode = files
     if changes.isEmpty { return }
-    guard let server = mount.folder.fileSystem.node else { return outsideFiles.apply(changes) }
-    changeMachineFiles(of: HostID(server)) { $0.apply(changes) }
+    switch mount.folder.fileSystem {
+    case .outsideServers: outsideFiles.apply(changes)
+    case .disk(let server): changeMachineFiles(of: HostID(server)) { $0.apply(changes) }
+    case .volume: applyRealChanges(changes, to: mount.folder.fileSystem)
+    }
   }
 
   private mutating func passServerChanges(ofMountAt index: Int) {
@@ -120,7 +132,7 @@ extension World {
   /// Returns a node's mounts as `mount` lists them.
   func mountTable(of host: HostID) -> String {
     let lines: [String] = folderMounts.filter { $0.host == host }.map { mount in
-      "\(mount.source) on \(mount.target) type \(mount.folder == Self.projectFolder ? "vboxsf" : "nfs4") (rw)\n"
+      "\(mount.source) on \(mount.target) type \(isBootMount(mount) ? "vboxsf" : "nfs4") (rw)\n"
     }
     return lines.joined()
   }
@@ -143,7 +155,7 @@ extension FileTree {
   fileprivate func changes(in folder: String, since old: FileTree, movedTo other: String) -> FileTreeChanges {
     var changes = FileTreeChanges()
     forEachChangedEntry(since: old) { path, _, entry in
-      guard FileTree.path(path, isWithin: folder), path != folder || entry?.isDirectory == true else { return }
+      guard FileTree.path(path, isWithin: folder), path != folder || entry != nil else { return }
       changes.setEntry(entry, at: other + path.dropFirst(folder.count))
     }
     return changes

@@ -219,6 +219,7 @@ extension World {
   /// Gives a machine its container's mounts, and restarts its engine if a `daemon.json` among them changes its flags.
   private mutating func applyFiles(of container: ContainerID, to host: HostID) {
     refreshNodeFiles(of: host, shownIn: container)
+    mountFoldersOfContainer(on: host)
     let flags = plan.nodes[host.index].daemon
     if (try? flags.mergingConfigFile(from: self[host].engine.machineFiles)) == flags { return }
     switchOff(host, gracefully: true)

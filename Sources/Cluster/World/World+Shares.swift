@@ -62,6 +62,7 @@ extension World {
         var files = serverFiles(storedAt: mount.server).subtree(at: mount.path)
         if !own.isUnmodifiedCopy(of: mount.synced) {
           files.apply(FileTreeChanges(from: mount.synced, to: own))
+          sendWrites(toShare: mount, leadingTo: own)
           writeShareToServer(files, in: mount)
         }
         mount.synced = files
@@ -141,6 +142,14 @@ extension World {
     case .container(let host, let id):
       return nodeSlots[host].node.mutateEngineWithoutEvents { try? $0.files(of: .id(id), at: now) } ?? FileTree()
     }
+  }
+
+  /// A file server that is a model writes to its mounts itself.
+  private mutating func sendWrites(toShare mount: NetworkShareMount, leadingTo files: FileTree) {
+    if realRecords.paths.isEmpty { return }
+    if case .container(let host, let id) = mount.server, !self[host].engine.runsOnRealDocker(id) { return }
+    guard let folder = location(ofFolder: mount.path, at: mount.server) else { return }
+    sendWrites(in: folder, from: mount.synced, to: files)
   }
 
   private mutating func writeShareToServer(_ tree: FileTree, in mount: NetworkShareMount) {

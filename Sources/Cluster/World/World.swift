@@ -494,7 +494,6 @@ public struct World: Sendable {
     if host == laptop, !nodeSlots[engineOf: host].queues.machineEvents.isEmpty { queueMachineLifecycleEvents() }
     syncNodeAndContainerFiles(afterEventAt: host)
     if !folderMounts.isEmpty { syncFolderMounts() }
-    // A node's shell asks for the outcome of its edits, so these must be queued first.
     if nodeSlots[engineOf: host].config.real != nil, self[host].engine.hasRealActions {
       collectRequestsToRealDocker(from: host)
     }

@@ -250,9 +250,6 @@ extension Engine {
     }
     let isDiskFull = machineFaults(in: disk.containers[existing: containerNumber].id).isDiskFull
     files.freeSpace = isDiskFull ? 0 : config.fileSpace - usedDiskBytes()
-    if config.real != nil, nodeView == nil, !mounts.isEmpty {
-      files.startRecordingWrites(realPaths: realPaths(in: mounts, of: files))
-    }
     return files
   }
 
@@ -266,14 +263,13 @@ extension Engine {
     files.readOnly = []
     files.kernel = nil
     let id = disk.containers[existing: containerNumber].id
-    let operations = config.real == nil || memory.nodeViews.contains(id) ? [] : files.takeRecordedWrites().operations
-    let before = operations.isEmpty ? nil : hostFiles
     let mounts: [Mount] = activeMounts(of: containerNumber)
     let mountPoints: [String] = mounts.map(\.target) + (memory.injectedFiles[containerNumber] ?? []).map(\.path)
     for (index, mount) in mounts.enumerated() where !mount.isReadOnly && mount.kind != .tmpfs {
       let seen: FileTree? = memory.seenMounts[containerNumber]?[index]
       let tree: FileTree = files.contents(of: mount, shadowedAt: mountPoints, lastSeen: seen ?? FileTree())
       if tree == seen { continue }
+      if config.real != nil, let seen { sendToRealDocker(.changedMount(mount, old: seen, new: tree)) }
       memory.seenMounts.update(containerNumber) { $0[index] = tree }
       switch mount.kind {
       case .volume where mount.normalizedSubpath == "/": setFiles(tree, ofVolume: mount.source, at: now)
@@ -288,7 +284,6 @@ extension Engine {
       case .tmpfs, .npipe, .image: break
       }
     }
-    if let before { sendFileOperations(operations, in: mounts, of: files, before: before) }
     for file in memory.injectedFiles[containerNumber] ?? [] { try? files.remove(file.path) }
     if memory.nodeViews.contains(id) { return checkInNodeFiles(files, of: id) }
     disk.containers[existing: containerNumber].files = files
@@ -330,9 +325,9 @@ extension Engine {
   }
 
   /// Populates an empty volume with the image's files at its mount point.
-  private mutating func populateVolumeIfEmpty(_ mount: Mount, fromImageFiles files: FileTree, at now: Instant) {
+  mutating func populateVolumeIfEmpty(_ mount: Mount, fromImageFiles files: FileTree, at now: Instant) {
     guard mount.kind == .volume, !mount.isNoCopy, mount.details.subpath.isEmpty,
-      // The copy of a real volume may be empty although the volume is not.
+      // The snapshot of a real volume may be empty although the volume is not.
       !realLab.realPaths.contains(Volume.mountpoint(ofVolumeNamed: mount.source)),
       sourceFilesIgnoringSubpath(of: mount) == FileTree()
     else { return }

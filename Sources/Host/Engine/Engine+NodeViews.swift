@@ -1,5 +1,6 @@
 import Shell
 import SimBase
+import Workloads
 
 /// An in-memory copy of a node's file system, used by the container that represents the node. The copy is never saved.
 /// Every write to it is also applied to the node's own file system.
@@ -63,17 +64,39 @@ extension Engine {
     checkInFiles(checkOutFiles(of: number, at: now), of: number, at: now)
   }
 
-  /// Returns the mounts that a container's processes see. For a container that represents a node, mounts that would
-  /// hide `/var/lib/docker` are omitted.
+  /// Returns the mounts that a container's processes see. In a real lab, a node has its container's mounts itself.
   func activeMounts(of containerNumber: ContainerNumber) -> [Mount] {
     let container = disk.containers[existing: containerNumber]
     guard memory.nodeViews.contains(container.id) else { return container.mounts }
-    return container.mounts.filter { !Engine.overlapsDataRoot($0.target) }
+    return config.real == nil ? mounts(ofNodeContainer: container.id) : []
+  }
+
+  /// Returns the mounts of a container that represents a node, without those that would hide `/var/lib/docker`.
+  public func mounts(ofNodeContainer id: ContainerID) -> [Mount] {
+    container(id)?.mounts.filter { !Engine.overlapsDataRoot($0.target) } ?? []
+  }
+
+  /// Fills the empty volumes of a container that represents a node from its image, which has the node's certificates.
+  public mutating func populateVolumes(ofNodeContainer id: ContainerID, at now: Instant) {
+    guard let number = disk.numbers[id] else { return }
+    let image: FileTree = initialFileSystem(of: number)
+    for mount in mounts(ofNodeContainer: id) { populateVolumeIfEmpty(mount, fromImageFiles: image, at: now) }
+  }
+
+  /// Returns what a user's build has added to the image of a container that represents a node.
+  public func builtEntries(ofNodeContainer id: ContainerID) -> [(path: String, entry: FileEntry)] {
+    guard let image = container(id).flatMap({ disk.images[$0.image] }), !image.isReal,
+      image.layers.allSatisfy({ $0.content != nil })
+    else { return [] }
+    let base: FileTree = config.library.value.persona(named: image.persona, tag: image.personaTag).initialFileTree()
+    return FileTree(image.layers).storedEntries(from: "/").filter {
+      base.storedEntry(at: $0.path)?.content != $0.entry.content
+    }
   }
 
   /// Returns the targets of the read-only mounts of a container that represents a node.
   public func readOnlyMountTargets(of id: ContainerID) -> [String] {
-    disk.numbers[id].map(activeMounts)?.filter(\.isReadOnly).map { FileTree.normalizedPath($0.target) } ?? []
+    mounts(ofNodeContainer: id).filter(\.isReadOnly).map { FileTree.normalizedPath($0.target) }
   }
 
   /// On a node's own engine, the paths that are mounted read-only into the node. A write there could not last.
@@ -117,7 +140,7 @@ extension Engine {
       view.imageFiles = missing
     }
     memory.nodeViews[container.id] = view
-    view.files.startRecordingWrites(realPaths: realLab.realPathsOfMachines[container.id])
+    view.files.startRecordingWrites()
     return view.files
   }
 

@@ -173,7 +173,6 @@ extension Engine {
       }
     case .run(let external, let command):
       return runExternalCommand(command, processID: external, for: owner, at: now, into: &out)
-    case .awaitRealFiles(let external): awaitRealFiles(for: owner, as: external)
     case .feed(let external, let bytes):
       return deliverEventToNetworkCommand(external, of: owner, event: .input(bytes), at: now, into: &out)
     case .endFeed(let external):

@@ -226,6 +226,14 @@ extension Engine {
     }
   }
 
+  /// The running registries that require a login. They read their users' file for each request.
+  public var registriesWithLogins: [ContainerID] {
+    let running: [ContainerNumber] = memory.running.keys.filter(mayBeRegistryWithLogins)
+    return running.filter { RegistryAccounts(in: programEnvironment(of: $0)) != nil }.map {
+      disk.containers[existing: $0].id
+    }
+  }
+
   /// A container that does not run is known only by its variables.
   private func mayBeRegistryWithLogins(_ number: ContainerNumber) -> Bool {
     if runsOnRealDocker(number) { return false }

@@ -10,7 +10,13 @@ extension Engine {
   /// Merges the user's file or folder at `path` with what containers have written there.
   public mutating func mergeUploadedFiles(_ upload: TarArchive, under path: String, at now: Instant) {
     var uploaded = UploadedFiles(in: disk.machineFiles)
+    let earlier: FileTree = disk.machineFiles
     let copies = uploaded.merge(upload, under: path, into: &disk.machineFiles, at: now)
+    if config.real != nil {
+      // A file's `.lab-copy` may lie beside the uploaded path.
+      let root = Mount(.bind, source: "/", target: "/")
+      sendToRealDocker(.changedMount(root, old: earlier, new: disk.machineFiles))
+    }
     for copy in copies where !copy.hasPrefix(path + "/") { show(copy, besideMountsOf: path, at: now) }
     for id in memory.nodeViews.keys { syncNodeFilesWithMounts(of: id, at: now) }
   }

@@ -23,10 +23,6 @@ extension FileTree {
 
   /// Replaces whatever is at `path` with the contents of `tree`.
   package mutating func replaceSubtree(with tree: FileTree, atPath path: String, at now: Instant) {
-    whileMirroring { $0.store(tree, atPath: path, at: now) }
-  }
-
-  private mutating func store(_ tree: FileTree, atPath path: String, at now: Instant) {
     if let entry = tree.entry(FileTree.singleFilePath), case .file(let bytes) = entry.content {
       makeParentDirectory(of: path, at: now)
       try? write(path, contents: bytes, mode: entry.mode, at: entry.modified)

@@ -78,9 +78,6 @@ public enum ShellAction: Sendable, Equatable {
   case write(ShellOutputStream, [UInt8])
   /// Runs an external program. Its output and exit status come back as `ShellInput`.
   case run(ExternalProcessID, ExternalCommand)
-  /// A command has changed files that the real engine owns. The host ends this like an external program, once that
-  /// engine has done the same or has failed to.
-  case awaitRealFiles(ExternalProcessID)
   /// Sends standard input to a program that asked for it.
   case feed(ExternalProcessID, [UInt8])
   /// Closes the standard input of a program that asked for input.

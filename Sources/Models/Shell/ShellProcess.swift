@@ -94,8 +94,6 @@ public struct ShellProcess: Sendable {
     var task: Int
     /// Whether the program has asked for standard input and has not reached its end.
     var wantsInput = false
-    /// The status of a command that has ended in the shell, and waits for the real engine.
-    var ownStatus: Int = 0
   }
 
   /// The settings that the shell was started with.
@@ -225,8 +223,6 @@ struct ShellExecutionContext {
   /// excludes the cost of executing stack frames.
   var work = 0
   var files: FileTree
-  /// The number of operations on real files for which the running task need not wait.
-  var settledOperationCount: Int = .max
   var rng: SeededRNG
   var out: Outbox<ShellAction>
 

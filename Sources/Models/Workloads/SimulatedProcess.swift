@@ -54,8 +54,6 @@ public enum ProcessAction: Sendable, Equatable {
   /// Asks the engine to run a command, such as `ping` or `ps`, that needs the network or other state outside this
   /// process and its files.
   case run(ExternalProcessID, ExternalCommand)
-  /// Waits, as for an external command, until the real engine has repeated the process's changes of files.
-  case awaitRealFiles(ExternalProcessID)
   /// Sends stdin data to an external command that requested it.
   case feed(ExternalProcessID, [UInt8])
   /// Closes the standard input of an external command that the process started.
@@ -283,7 +281,6 @@ public struct SimulatedProcess: Sendable {
         switch action {
         case .write(let stream, let bytes): out.post(.write(stream == .output ? .output : .error, bytes))
         case .run(let id, let command): startCommand(command, as: id, in: files, at: now, into: &out)
-        case .awaitRealFiles(let id): out.post(.awaitRealFiles(id))
         case .feed(let id, let bytes): out.post(.feed(id, bytes))
         case .endFeed(let id): out.post(.endFeed(id))
         case .signal(let id, let number):
@@ -362,8 +359,7 @@ public struct SimulatedProcess: Sendable {
       case .exit(let code):
         commands[0].programs[id] = nil
         return .ended(id, status: Int(code))
-      case .run, .awaitRealFiles, .feed, .endFeed, .signal, .ranOutOfMemory, .checkProxy, .notModelled, .missedFile,
-        .gap, .skip:
+      case .run, .feed, .endFeed, .signal, .ranOutOfMemory, .checkProxy, .notModelled, .missedFile, .gap, .skip:
         return nil
       }
     }

@@ -7,6 +7,7 @@ import OSSupport
 import RealContainers
 import SimBase
 import SwarmNode
+import World
 
 extension LabServer: HTTPService {
   package var date: Timestamp { epoch.date(at: world.now()) }
@@ -19,6 +20,18 @@ extension LabServer: HTTPService {
       return
     }
     noteLoginOfRealProgram(request, from: connection)
+    // A request for a real container or machine passes the simulation by, so the user's files must go first.
+    let uploads = real == nil ? [] : uploadsOfMountedFiles(before: request, from: connection, on: node)
+    if uploads.isEmpty { return route(request, from: connection, to: node) }
+    afterSnapshots(of: \.realPathsOfLaptop) { [self] in
+      submit(uploads)
+      afterFileWritesReachRealEngine { [self] _ in
+        if connection.isWaiting { route(request, from: connection, to: node) }
+      }
+    }
+  }
+
+  private func route(_ request: EngineRequest, from connection: HTTPConnection, to node: Int) {
     // The laptop builds machines and offline too, so its own BuildKit reads each Dockerfile before the real engine's.
     if node == plan.nodes.count, tryHandleBuildKitRequest(request, from: connection, on: node) { return }
     if node == plan.nodes.count, tryForwardToRealMachine(request, from: connection) { return }
@@ -39,7 +52,7 @@ extension LabServer: HTTPService {
           status: 500, message: "nothing was changed, because it could not be stored: \(failure)")
       }
       let change = rewinder?.recordUndoableRequest(request, from: connection)
-      if connection.endpoint.originGuard == nil, !plan.isConfined { syncBindMountedFiles(before: request, on: node) }
+      if real == nil { submit(uploadsOfMountedFiles(before: request, from: connection, on: node)) }
       var request = RequestDateRewriter.convertingDatesToVirtualTime(in: request, epoch: connection.epoch ?? epoch)
       request.headers.removeAll { $0.name == EngineRequest.commandHeader }
       let id = registerRequest(replyingTo: .connection(connection), engineRequest: request)
@@ -49,15 +62,22 @@ extension LabServer: HTTPService {
     }
   }
 
-  /// Copies changed host files into the bind mounts of containers on the simulated client machine. For security, call
-  /// this only for requests that arrive on the owner-only Unix socket.
-  private func syncBindMountedFiles(before request: EngineRequest, on node: Int) {
-    let laptop = plan.nodes.count
+  /// Returns the uploads of the user's changed files for the laptop's bind mounts. Only a request on the owner's Unix
+  /// socket may cause any.
+  private func uploadsOfMountedFiles(before request: EngineRequest, from connection: HTTPConnection, on node: Int)
+    -> [BindMountUploader.Upload]
+  {
+    guard connection.endpoint.originGuard == nil, !plan.isConfined else { return [] }
     // A node's containers may bind what is mounted into that node, but can name nothing of the laptop themselves.
-    let isForNode = node != laptop
-    if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return }
+    let isForNode = node != plan.nodes.count
+    if isForNode, !(request.target.prefix { $0 != "?" }).hasSuffix("/create") { return [] }
     let looking = isForNode ? EngineRequest("POST", "/start", headers: request.headers) : request
-    for (upload, answer) in laptopFiles.uploads(before: looking, existingMountSources: world.bindMountedHostPaths) {
+    return laptopFiles.uploads(before: looking, existingMountSources: world.bindMountedHostPaths)
+  }
+
+  private func submit(_ uploads: [BindMountUploader.Upload]) {
+    let laptop: Int = plan.nodes.count
+    for (upload, answer) in uploads {
       submitInput(.request(registerRequest(replyingTo: .local(answer), engineRequest: upload), node: laptop, upload))
     }
   }

@@ -65,9 +65,11 @@ extension LabServer: DashboardServerDelegate {
     case ("GET", "/machines"): sendJSONResponse(to: connection, body: machinesJSON)
     case ("POST", "/select"): sendNodes(matching: body["nodes"].string ?? "", to: connection)
     case ("GET", "/unmodelled"):
-      let gaps =
-        world.unmodelledSettingDescriptions() + outdatedMounts + realFileGaps + unappliedRealStates + replacedRealImages
-      sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("notModelled", gaps) })
+      afterSnapshots(of: \.realPathsOfLaptop) { [self] in
+        let ofRealEngine: [String] = realFileGaps + unappliedRealStates + replacedRealImages
+        let gaps: [String] = world.unmodelledSettingDescriptions() + outdatedMounts + ofRealEngine
+        sendJSONResponse(to: connection, body: encodeJSONObject { $0.field("notModelled", gaps) })
+      }
     case ("POST", "/gaps"):
       let gaps: [Gap] = world.world.gaps(for: GapQuery(headerValue: body["query"].string ?? ""))
       sendJSONResponse(to: connection, body: Array((["gaps": gaps.json] as JSON).text.utf8))
@@ -239,9 +241,7 @@ extension LabServer: DashboardServerDelegate {
           }
           $0.field("up", world.isEngineRunning(onNode: index))
           if !world.isEngineRunning(onNode: index), world.isPoweredOn(node: index) { $0.field("engineStopped", true) }
-          if index < currentWorld.plan.nodes.count, currentWorld.usesRealMachine(HostID(index)) {
-            $0.field("realMachine", true)
-          }
+          if plan.real != nil, !machines[index].isLaptop { $0.field("realMachine", true) }
           writeMore(index, &$0)
         }
       }

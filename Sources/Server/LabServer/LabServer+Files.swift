@@ -1,3 +1,4 @@
+import Engine
 import EngineTypes
 import HTTP
 import LabStore
@@ -15,35 +16,36 @@ extension LabServer {
     guard let node = machineIndex(named: name), !machines[node].isLaptop else {
       return sendErrorResponse(to: connection, status: 404, message: "the lab has no node \(name)")
     }
-    if request.method == "POST" {
-      return applyFileChanges(toNode: node, encodedChanges: request.body, replyingTo: connection)
+    guard request.method == "POST" else {
+      return afterSnapshots(of: { $0.realPaths(shownOn: HostID(node)) }) { [self] in
+        sendFiles(ofNode: node, for: request, to: connection)
+      }
     }
-    afterRefreshingRealFiles(ofNode: node) { [self] in sendFiles(ofNode: node, for: request, to: connection) }
+    guard let changes = FileTreeChanges(archived: request.body) else {
+      return sendErrorResponse(to: connection, status: 400, message: "the body is not a list of file changes")
+    }
+    // `up --project` writes without having read, and must replace what the machines have changed.
+    let isForProject: Bool = plan.projectPath.map(changes.hasChange(overlapping:)) ?? false
+    afterSnapshots(of: { isForProject ? [World.projectFolder].filter($0.realRecords.owns) : [] }) { [self] in
+      apply(changes, toNode: node, replyingTo: connection)
+    }
   }
 
   private func sendFiles(ofNode node: Int, for request: EngineRequest, to connection: HTTPConnection) {
     let shown = world.files(ofNode: node)
     let known = sentFiles[node].flatMap { $0.files.isUnmodifiedCopy(of: shown) ? $0.mark : nil }
-    // An archived tree does not say which of its paths are read-only, or the real engine's.
-    func header(_ name: String, paths: [String]) -> HTTPHeader {
-      HTTPHeader(name, paths.map { Base64.encode($0.utf8) }.joined(separator: " "))
-    }
-    let realPaths = header("Swarmlab-Real", paths: world.world.realPathsInShell(of: HostID(node)))
     if known != nil, known == request.header("If-None-Match") {
-      return connection.sendResponse(EngineResponse(status: 304, headers: [realPaths]), body: [])
+      return connection.sendResponse(EngineResponse(status: 304), body: [])
     }
     let mark = known ?? String(clock.date().unixNanoseconds)
     sentFiles[node] = (shown, mark)
-    let headers = [
-      HTTPHeader("ETag", mark), header("Swarmlab-Read-Only", paths: world.readOnlyPaths(ofNode: node)), realPaths,
-    ]
+    // An archived tree does not say which of its paths are read-only.
+    let readOnly: String = world.readOnlyPaths(ofNode: node).map { Base64.encode($0.utf8) }.joined(separator: " ")
+    let headers = [HTTPHeader("ETag", mark), HTTPHeader("Swarmlab-Read-Only", readOnly)]
     connection.sendResponse(EngineResponse(status: 200, headers: headers), body: shown.archived())
   }
 
-  private func applyFileChanges(toNode node: Int, encodedChanges body: [UInt8], replyingTo connection: HTTPConnection) {
-    guard let changes = FileTreeChanges(archived: body) else {
-      return sendErrorResponse(to: connection, status: 400, message: "the body is not a list of file changes")
-    }
+  private func apply(_ changes: FileTreeChanges, toNode node: Int, replyingTo connection: HTTPConnection) {
     rewinder?.recordUndoableChange(summary: "a change of files on \(machines[node].name)")
     applyInputImmediately(.files(node: node, changes))
     forwardActionsToRealEngine()

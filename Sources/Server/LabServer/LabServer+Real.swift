@@ -141,7 +141,7 @@ extension LabServer {
       to: connection, status: 409,
       message:
         "real containers live in real time, so this lab cannot \(request): use `swarmlab wait` or `swarmlab clock pause`, or a "
-        + "lab without --containers")
+        + "lab without --real")
     return true
   }
 }

@@ -13,56 +13,42 @@ import World
 
 /// The simulation's writes to the files that the real engine owns.
 struct RealFileWrites {
-  /// The simulation's copies as the runtime was last told of them.
-  var announced: SortedMap<LabFileSystem, FileTree> = [:]
+  /// The real engine's file systems, and the volumes that it must get, as the runtime was last told of them.
+  var announced: [LabFileSystem] = []
   /// The latest write, until it has ended. Writes end in order.
   var pending: EventLoopFuture<Void>?
-  /// The edits that the runtime has not taken yet.
-  var edits: [PendingFileEdit] = []
+  /// The writes that the runtime has not taken yet.
+  var waiting: [RealFileWrite] = []
   /// A sentence for each file system that the real engine has lost since the server's start.
   var losses: [String] = []
 }
 
-/// Keeps the nodes' files and those of real containers in step, and manages the folders that the user shares.
+/// Passes files between the simulation and the real engine, and manages the folders that the user shares.
 extension LabServer {
-  /// Queues the edits among the nodes' actions, and returns the other actions.
+  /// Queues the writes among the nodes' actions, and returns the other actions.
   func sendFileWritesToRealEngine(
     among actions: [(node: Int, order: RealDockerEngineRequest)], to real: RealContainerRuntime
   )
     -> [(node: Int, order: RealDockerEngineRequest)]
   {
     var others: [(node: Int, order: RealDockerEngineRequest)] = []
-    var unconfirmed: [EventLoopFuture<PendingFileEdit.Outcome>] = []
-    var confirmation: EventLoopFuture<String?> = loop.makeSucceededFuture(nil)
-    var hasEdits = false
     for (node, order) in actions {
-      switch order {
-      case .editFiles(let edit):
-        let pending = PendingFileEdit(edit, onNode: node, on: loop)
-        realFileWrites.edits.append(pending)
-        unconfirmed.append(pending.outcome.futureResult)
-        hasEdits = true
-      case .confirmFileEdits(let id):
-        // Commands that have run in one step share its outcome.
-        if !unconfirmed.isEmpty { confirmation = real.settle(exchange(&unconfirmed, with: [])) }
-        confirmation.assumeIsolated().whenSuccess { [self] in
-          enqueueInput(.real(node: node, .confirmedFileEdits(id, failure: $0)))
-        }
-      default: others.append((node, order))
-      }
+      if case .writeFiles(let writes) = order { realFileWrites.waiting += writes } else { others.append((node, order)) }
     }
-    if hasEdits || hasUnannouncedFileWrites { startWrite(on: real, reportingFailuresOf: unconfirmed) }
+    let fileSystems = currentWorld.realFileSystems + currentWorld.volumesAwaitingMachines.map(\.fileSystem)
+    if others.count < actions.count || fileSystems != realFileWrites.announced { startWrite(on: real) }
+    realFileWrites.announced = fileSystems
     return others
   }
 
-  package func takeFileEdits() -> [PendingFileEdit] {
+  package func takeFileWrites() -> [RealFileWrite] {
     forwardActionsToRealEngine()
-    return exchange(&realFileWrites.edits, with: [])
+    return exchange(&realFileWrites.waiting, with: [])
   }
 
-  package func hasFileEdits(in fileSystem: LabFileSystem) -> Bool {
+  package func hasFileWrites(in fileSystem: LabFileSystem) -> Bool {
     forwardActionsToRealEngine()
-    return realFileWrites.edits.contains { $0.node == fileSystem.node }
+    return realFileWrites.waiting.contains { $0.path.fileSystem == fileSystem }
   }
 
   /// Looks for volumes that the real engine has lost while the lab was stopped. The result is for the user.
@@ -94,31 +80,9 @@ extension LabServer {
     realFileWrites.losses.append(notice.printable)
   }
 
-  private var filesForRealEngine: SortedMap<LabFileSystem, FileTree> {
-    var files = currentWorld.copiesOfRealFiles
-    for volume in currentWorld.volumesAwaitingMachines {
-      files[volume.fileSystem] = currentWorld.files(in: volume.fileSystem)
-    }
-    return files
-  }
-
-  private var hasUnannouncedFileWrites: Bool {
-    let files = filesForRealEngine
-    let announced = realFileWrites.announced
-    return files.count != announced.count
-      || files.contains { announced[$0.key]?.isUnmodifiedCopy(of: $0.value) != true }
-  }
-
-  /// `edits` are those for which no shell waits. Their failure goes to the client that has caused them.
-  private func startWrite(
-    on real: RealContainerRuntime, reportingFailuresOf edits: [EventLoopFuture<PendingFileEdit.Outcome>]
-  ) {
+  private func startWrite(on real: RealContainerRuntime) {
     let earlier = realFileWrites.pending ?? loop.makeSucceededVoidFuture()
-    let outcomes = EventLoopFuture.whenAllSucceed(edits, on: loop)
-    let write = earlier.recover { _ in }.flatMap { real.writeFiles() }.flatMap { outcomes }.flatMapThrowing {
-      if let failure = $0.lazy.compactMap(\.failure).first { throw LabError.refused(failure) }
-    }
-    realFileWrites.announced = filesForRealEngine
+    let write = earlier.recover { _ in }.flatMap { real.writeFiles() }
     realFileWrites.pending = write
     write.assumeIsolated().whenComplete { [self] result in
       if realFileWrites.pending === write { realFileWrites.pending = nil }
@@ -135,10 +99,10 @@ extension LabServer {
     }
   }
 
-  /// Calls `body` once a node's files show what its real containers have written.
-  func afterRefreshingRealFiles(ofNode node: Int, _ body: @escaping () -> Void) {
-    guard let real else { return body() }
-    real.refreshFiles(ofNode: node).assumeIsolated().whenComplete { _ in body() }
+  /// Calls `body` once the simulation has the present files of the real paths that `select` returns.
+  func afterSnapshots(of select: @escaping @Sendable (World) -> [LabPath], _ body: @escaping () -> Void) {
+    guard let real, !select(currentWorld).isEmpty else { return body() }
+    real.requestSnapshots(of: select).assumeIsolated().whenComplete { _ in body() }
   }
 
   /// Where the files of real containers behave otherwise than in a real swarm.
@@ -147,8 +111,8 @@ extension LabServer {
       "\($0): all nodes see this shared folder, where each node of a real swarm has its own"
     }
     let gaps: [String] = shared + realFileWrites.losses + realMachineGaps
-    guard let failure = real?.refreshFailure.withLockedValue(\.self) else { return gaps }
-    return gaps + ["the nodes' shells may show older versions of real containers' files: \(failure)"]
+    guard let failure = real?.snapshotFailure.withLockedValue(\.self) else { return gaps }
+    return gaps + ["the lab may read older versions of real programs' files: \(failure)"]
   }
 
   /// Lets real containers bind these folders. The caller has stored them in `lab.json`.

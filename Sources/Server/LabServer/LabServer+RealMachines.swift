@@ -16,13 +16,18 @@ import World
 extension LabServer {
   /// Passes the laptop's `docker exec` or `docker cp` for a node to its machine. Returns false for any other request.
   func tryForwardToRealMachine(_ request: EngineRequest, from connection: HTTPConnection) -> Bool {
-    guard let real, plan.real?.machines != nil, let forwarded = MachineRequest(request) else { return false }
+    guard let real, let forwarded = MachineRequest(request) else { return false }
     let node: Int? =
       switch forwarded.subject {
-      case .container(let name): currentWorld.nodeWithRealMachine(forContainer: name)?.index
+      case .container(let name): currentWorld.runningNode(forContainer: name)?.index
       case .exec(let id): real.machineExecs.withLockedValue { $0[id] }
       }
     guard let node else { return false }
+    if plan.real?.machines == nil {
+      guard forwarded.startsProcess else { return false }
+      connection.sendErrorAndClose(status: 409, message: RealMachineSettings.describeAbsence(inLab: plan.name))
+      return true
+    }
     recordUse()
     forwardActionsToRealEngine()
     let (input, passage) = AsyncStream<[UInt8]>.makeStream()
@@ -95,6 +100,7 @@ extension LabServer {
       currentWorld.hasRealMachine($0) && currentWorld.isDiskFull(on: $0)
     }
     .map { "\(machines[$0.index].name): its disk is full for Docker, but not for the programs of its machine" }
-    return (real?.machineNotices.withLockedValue(\.values) ?? []) + full
+    guard let real else { return [] }
+    return real.machineNotices.withLockedValue(\.values) + full + currentWorld.unattachedContainerMounts
   }
 }

@@ -114,14 +114,6 @@ import SimBase
     }
   }
 
-  /// A bind mount stays on its folder when that is renamed, so the container then reaches the new path too.
-  func followRename(of source: LabPath, to target: LabPath) {
-    for use in mounts?.uses ?? [] where source.contains(use.path) {
-      let path = target.appending(String(use.path.path.dropFirst(source.path.count)))
-      mounts?.uses.append(.init(path: path, isWritable: use.isWritable, isBoundByPath: false))
-    }
-  }
-
   // MARK: Running
 
   /// Starts the sidecar and the container, and returns the stream attached to the container's input and output.

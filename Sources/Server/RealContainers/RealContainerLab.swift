@@ -14,9 +14,9 @@ package protocol RealContainerLab: AnyObject {
   var epoch: VirtualTimeEpoch { get }
   /// Journals and applies an event about files at once.
   func apply(_ event: RealDockerEngineEvent)
-  /// Removes and returns the edits that have led to `currentWorld`. The caller must give each its outcome.
-  func takeFileEdits() -> [PendingFileEdit]
-  func hasFileEdits(in fileSystem: LabFileSystem) -> Bool
+  /// Removes and returns the writes to real files that have led to `currentWorld`.
+  func takeFileWrites() -> [RealFileWrite]
+  func hasFileWrites(in fileSystem: LabFileSystem) -> Bool
   /// Begins anew a file system that the real engine has lost, and tells the user.
   func takeBackFiles(of fileSystem: LabFileSystem) throws
   /// Tells the user of lost files, through `up`, `status` and the log.

@@ -114,10 +114,6 @@ import Workloads
       let shown = try await engine.requestJSON(method: "GET", target: path + "/json")
       let state = exec == nil ? shown["State"] : shown
       if state["Running"] == false, let code = state["ExitCode"].int {
-        // A shell that waits for this process reads its files next.
-        if container.mounts?.uses.contains(where: \.isWritable) == true {
-          await container.runtime.refreshFilesWithReaders()
-        }
         return container.sendReportToSimulation(
           .exited(id, code: Int32(clamping: code), isOutOfMemory: state["OOMKilled"] == true))
       }

@@ -71,12 +71,12 @@ public struct NodeStateForRealEngine: Sendable {
   private let library: ImagePersonaLibrary
   nonisolated let logins: ClientLogins
   private(set) lazy var files = RealFileStore(
-    engine, sidecar: FileSidecar(engine, image: sidecarImage, on: loop), lab: lab, files: initialFiles.take() ?? [:],
+    engine, sidecar: FileSidecar(engine, image: sidecarImage, on: loop), lab: lab, fileSystems: initialFileSystems,
     transferPath: transferPath)
   private let transferPath: String
-  private var initialFiles: SortedMap<LabFileSystem, FileTree>?
-  /// Why the simulation's copy of the real containers' files could not be refreshed; nil if it could.
-  package nonisolated let refreshFailure: NIOLockedValueBox<String?> = NIOLockedValueBox(nil)
+  private let initialFileSystems: [LabFileSystem]
+  /// Why the last snapshot of real files could not be taken; nil if it could.
+  package nonisolated let snapshotFailure: NIOLockedValueBox<String?> = NIOLockedValueBox(nil)
   /// The forwarded requests that have not ended.
   var relays: [RequestID: RequestRelay] = [:]
   private(set) var nodes: [NodeStateForRealEngine] = []
@@ -116,7 +116,7 @@ public struct NodeStateForRealEngine: Sendable {
     self.engine = engine
     self.loop = loop
     self.lab = LabAccess(lab, on: loop)
-    initialFiles = lab.currentWorld.copiesOfRealFiles
+    initialFileSystems = lab.currentWorld.realFileSystems
     library = lab.currentWorld.plan.engine.library.value
     logins = ClientLogins(ofLab: engine.lab)
     self.log = log
@@ -160,11 +160,7 @@ public struct NodeStateForRealEngine: Sendable {
   private func reconcileContainers(with snapshots: [NodeStateForRealEngine]) {
     if !hasBegun {
       hasBegun = true
-      files.onRename = { [unowned self] source, target in
-        for container in containers.values { container.followRename(of: source, to: target) }
-      }
       Task { await runCleanupLoop() }
-      Task { await runRefreshLoop() }
       // A killed server may have left names on the engine.
       Task { try? await images.returnNamesIfUnused() }
     }
@@ -213,14 +209,14 @@ public struct NodeStateForRealEngine: Sendable {
     case .startMachine: machines[node]?.startInBackground()
     case .end(let id): endProcess(id)
     case .call(let id, let call): perform(call, for: id, ofNode: node)
-    case .editFiles, .confirmFileEdits: preconditionFailure("the lab's server queues the edits")
-    case .shareImage: preconditionFailure("the world shares images")
+    case .writeFiles: preconditionFailure("the lab's server queues the writes")
+    case .shareImage, .changedMount: preconditionFailure("the world handles these")
     case .cancelCall(let id): relays[id]?.cancel()
     case .refreshFiles(let container):
       Task {
         if await reportIfPortIsTaken(of: container, onNode: node) { return }
         await takeOverFilesOfMachines(mountedBy: container, onNode: node)
-        await refreshFiles(shownIn: container, onNode: node)
+        await takeSnapshots(shownIn: container, onNode: node)
         report(node, .refreshedFiles(container))
       }
     }
@@ -354,7 +350,11 @@ public struct NodeStateForRealEngine: Sendable {
       for name in strayVolumes {
         try await files.sidecar.release(name)
         try await engine.removeTransferContainer(ofVolume: name)
-        try await engine.requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name)
+        do {
+          try await engine.requestIgnoringNotFound(method: "DELETE", target: "/volumes/" + name)
+        } catch let failure as RealEngineError where failure.status == 409 && !machines.isEmpty {
+          // A machine holds the volumes of its boot. A sweep after its end removes this one.
+        }
       }
       if volumes.contains(engine.diskVolumeName), !isClosed { try await removeStraySecrets() }
     }

@@ -6,8 +6,8 @@ import Testing
     "a lab is not created if real containers are unavailable, and the error says why",
     arguments: [
       ("--containers real", "real"), ("--containers real --speed 2", "real time"),
-      ("--share /srv", "add --containers real"), ("--images per-node", "add --containers real"),
-      ("--real-image redis:7", "without a tag"),
+      ("--share /srv", "add --real"), ("--images per-node", "add --real"),
+      ("--real --containers simulated", "leave out --real"), ("--real-image redis:7", "without a tag"),
       ("--containers real --context no-such-context", "not an engine that a lab can use"),
       ("--containers real --engine far", "--context far"),
     ])

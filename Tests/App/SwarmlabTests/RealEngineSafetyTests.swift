@@ -67,6 +67,7 @@ struct RealEngineSafetyTests {
         printf '#!/bin/sh\necho "helper: $(cat)" >> "$HOME/asked"; cat "$HOME/answer"' > helpers/docker-credential-test
         chmod +x helpers/*
         echo '{"credsStore": "test", "proxies": {"default": {"httpProxy": "http://proxy.test"}}}' > .docker/config.json
+        touch requests.recent
         (DOCKER_API_VERSION=1.51 swarmlab up --real --workers 0 2>&1 || true) | grep -o 'run .docker login.'
         cat asked; grep -e '^POST /build' -e ^buildargs requests
         trap - EXIT
@@ -119,8 +120,9 @@ struct RealEngineSafetyTests {
         tar -C "$SWARMLAB_HOME" -xzf \(Command.repository)/Tests/Data/Released/RealContainers/format-7.tar.gz
         sed -i.old "s|unix:///run/engine.sock|$DOCKER_HOST|" "$SWARMLAB_HOME"/lab/lab.json*
         swarmlab up >&2
-        swarmlab exec manager1 sh -c 'cat /srv/site/index; stat -c %u:%g /srv/site/index'
-        swarmlab exec manager1 sh -c 'cd /var/lib/docker/volumes/data/_data; cat settings; stat -c %s table'
+        model() { swarmlab exec manager1 docker run -q --rm -v "$1:/m" -w /m --entrypoint sh registry:2 -c "$2"; }
+        model /srv/site 'cat index; stat -c %u:%g index'
+        model data 'cat settings; stat -c %s table'
         for node in manager1 worker1; do swarmlab exec $node docker images -q own:1 | wc -l; done
         """)
     #expect(found == ["page", "7:8", "small", "1073741824", "1", "0"])

@@ -46,7 +46,7 @@ import Testing
   @Test("options that contradict each other make no lab") func refusals() throws {
     let found = try lines(
       """
-      for options in '--project absent' '--project .:/etc' '--real --containers mixed' '--node-image A/B'; do
+      for options in '--project absent' '--project .:/etc' '--real --containers simulated' '--node-image A/B'; do
         swarmlab up $options 2>/dev/null || echo $?
       done
       export SWARMLAB_NODE_IMAGE=me/node:1  # It does not ask for machines.

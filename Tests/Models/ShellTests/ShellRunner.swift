@@ -94,7 +94,6 @@ final class ShellRunner {
       send(.ended(id, status: answer.status))
     case .feed(let id, let bytes): fed[id, default: []] += bytes
     case .endFeed(let id): fullyFed.insert(id)
-    case .awaitRealFiles(let id): send(.ended(id, status: 0))
     case .signal, .exit, .notModelled, .missedFile: break
     }
   }

@@ -114,6 +114,29 @@ import World
     #expect(lab.world.realRecords.paths.isEmpty)
   }
 
+  /// Returns the paths that the real engine is asked to write.
+  private mutating func writtenPaths() -> [String] {
+    lab.world.drainRequestsToRealDocker().flatMap { _, request -> [String] in
+      if case .writeFiles(let writes) = request { writes.map(\.path.path) } else { [] }
+    }
+  }
+
+  private static func changes(writing paths: String...) -> FileTreeChanges {
+    var changes = FileTreeChanges()
+    for path in paths { changes.setEntry(FileEntry(.file([1]), mode: 0o644, modified: .zero), at: path) }
+    return changes
+  }
+
+  @Test("a write is sent if the real engine owns its path, and a snapshot is never sent back") mutating func writes() {
+    lab.acceptInput(.real(HostID(0), .tookOver(Self.site)))
+    lab.acceptInput(.real(HostID(0), .changedFiles(.disk(node: 0), Self.changes(writing: "/srv/site/real"))))
+    #expect(writtenPaths() == [])
+    lab.acceptInput(.files(HostID(0), Self.changes(writing: "/srv/site/page", "/srv/other")))
+    #expect(writtenPaths() == ["/srv/site/page"])
+    lab.acceptInput(.files(HostID(1), Self.changes(writing: "/srv/site/page")))
+    #expect(writtenPaths() == [])
+  }
+
   @Test("each event about requests, images and files is read back from the journal") func journal() {
     var changes = FileTreeChanges()
     changes.setEntry(nil, at: "/gone")
@@ -126,7 +149,6 @@ import World
         .built(Self.image, name: "app:1"), .refreshedFiles(ContainerID()), .tookOver(Self.site),
         .tookOver(LabPath("/nas", in: .outsideServers)), .changedFiles(volume, changes),
         .droppedPacket(route: 2, byteCount: 1_400), .lostFiles(volume),
-        .confirmedFileEdits(RealProcessID(), failure: nil), .confirmedFileEdits(RealProcessID(), failure: "no"),
         .machineChanged(RealMachineStatus(run: RealProcessID(), listeningPorts: [22, 65_535])), .machineChanged(nil),
         .foundPortTaken(ContainerID(), index: 1),
       ]

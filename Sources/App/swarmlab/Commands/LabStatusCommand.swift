@@ -67,7 +67,7 @@ struct LabStatusCommand: ParsableCommand {
     }
     for line in unmodelled { CommandLineIO.printLine("not modelled  \(line.string ?? "")") }
     if !unmodelled.isEmpty, try folder.readConfiguration().canBeConverted {
-      let command = "\(CommandLineIO.program) up\(lab.nameArgument) --containers real"
+      let command = "\(CommandLineIO.program) up\(lab.nameArgument) --real"
       CommandLineIO.printLine("programs      are models; `\(command)` runs the real ones in this lab")
     }
     CommandLineIO.printLine("trace         \(status["trace"].string ?? "?")")

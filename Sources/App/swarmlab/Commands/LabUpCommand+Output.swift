@@ -48,6 +48,8 @@ extension LabUpCommand {
       CommandLineIO.printLine(
         "Each node is a real machine there. `\(CommandLineIO.program) ssh-config\(lab.nameArgument)` lets ssh reach it."
       )
+    } else if plan.real != nil {
+      CommandLineIO.printLine("Its nodes cannot be entered: their machines need Docker 26 or later, and their image.")
     }
     if let path = plan.projectPath {
       CommandLineIO.printLine("Its nodes share a copy of your project at \(path.printable).")

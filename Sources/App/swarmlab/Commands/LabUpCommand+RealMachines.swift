@@ -9,64 +9,28 @@ import SimBase
 
 /// The parts of `up` for `--real` and `--project`.
 extension LabUpCommand {
-  /// From here on, `--real` counts as `--containers real` too.
-  mutating func validateRealMachinesAndProject() throws {
+  func validateProject() throws {
     try project?.validate()
     if project != nil, empty || file != nil || from != nil {
       throw ValidationError("--project is for nodes that `up` makes; leave out --empty, -f and --from.")
     }
-    guard realMachines.areWanted else { return }
-    if real.containers ?? .real != .real || !real.realImage.isEmpty {
-      throw ValidationError("--real makes all containers real; leave out --containers and --real-image.")
-    }
-    if file != nil {
-      throw ValidationError("the nodes of -f are its docker:dind services, and no machines; use --containers real.")
-    }
-    real.containers = .real
   }
 
   /// Asks before a lesson uses the real engine, unless an option says where containers run.
   func requireConsent(to lesson: Lesson, in folder: LabFolder, isForNewLab: Bool) throws(LabError) {
     guard !real.areGiven, lesson.needsConsent(in: folder, isForNewLab: isForNewLab) else { return }
-    let options = lesson.document.hasRealMachines ? "--real" : "--containers real, or --real for real machines too"
-    try Consent.require(toRun: lesson.id, action: "add \(options)")
+    try Consent.require(toRun: lesson.id)
   }
 
-  /// Returns the machines that the options or the lesson ask for.
-  func realMachineSettings(for lesson: Lesson?) throws -> RealMachineSettings? {
-    guard let document = lesson?.document, document.hasRealMachines else { return try realMachines.settings() }
-    return RealMachineSettings(image: try realMachines.image(ofLabFile: document.nodeImage))
-  }
-
-  /// Gives machines to a lab that has real containers. Returns false if the options do not ask for that.
-  func tryAddRealMachines(then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void) throws -> Bool {
-    let folder = try lab.labFolder()
-    guard realMachines.areWanted, from == nil, Files.exists(folder.formedPath),
-      case let existing = try folder.readConfiguration(), let settings = existing.real, settings.machines == nil
-    else { return false }
-    guard settings.choice == .all, !existing.isComposed else {
-      throw LabError.refused(
-        "lab \(folder.name) has simulated or docker:dind containers. Start another one with --name.")
-    }
-    var unchanged = self
-    unchanged.realMachines = try RealMachineOptions.parse([])
-    unchanged.foreground = false
-    try unchanged.requireLabMatchesOptions(folder, configuration: existing, for: nil)
-    var plan = existing
-    plan.real?.machines = RealMachineSettings(image: try realMachines.image(), since: nil)
-    try plan.requireMachineImage()
-    // A killed lab replays its journal, which it must do with its earlier settings.
-    if !folder.isRunning { try unchanged.startLabServer { _, _, _ in } }
-    CommandLineIO.writeError("Restarting the nodes as real machines.")
-    try folder.stop()
-    let machines = plan.real?.machines
-    plan = try folder.readConfiguration()
-    plan.real?.machines = machines
-    plan.real?.keepsImagesPerNode = imageScope != .shared
-    try plan.useArchitectureOfRealEngine()
-    try folder.saveConfiguration(plan)
-    try resuming(folder).startLabServer(then: ready)
-    return true
+  /// Gives machines to a stopped real lab that has none: an experiment's, or one from an older swarmlab or engine.
+  func addMachines(toStoppedLab folder: LabFolder) throws {
+    guard Files.exists(folder.formedPath), let settings = try? folder.readConfiguration().real,
+      settings.machines == nil,
+      let hold = try folder.acquireLock(holdingGlobalLock: folder.folders.acquireGlobalLock())
+    else { return }
+    defer { withExtendedLifetime(hold) {} }
+    let plan: LabConfiguration = try folder.readConfiguration().addingMachines(image: real.machineImage())
+    if plan.real?.machines != nil { try folder.saveConfiguration(plan) }
   }
 
   /// Returns the command that starts a lab as it is.

@@ -19,13 +19,11 @@ extension LabUpCommand {
     options.containers = .real
     guard var settings = try options.requireRealEngine(for: folder) else { return false }
     settings.identity = RealLabIdentity(newFor: folder)
-    let saved = try SavedLab(file.read(entry: "lab"), from: from, engine: settings)
-    if !realMachines.areMet(by: saved.plan.real?.machines) {
-      if realMachines.nodeImage != nil {
-        throw ValidationError("\(from) has no machines of that image. Open it with --real in place of --node-image.")
-      }
-      CommandLineIO.writeError("The saved lab has no real machines. Once it is open, `up --real` adds them.")
+    var saved = try SavedLab(file.read(entry: "lab"), from: from, engine: settings)
+    if real.namesOtherImage(than: saved.plan.real?.machines) {
+      throw ValidationError("\(from) has no machines of that image. Open it with --real in place of --node-image.")
     }
+    saved.plan = try saved.plan.addingMachines(image: real.machineImage())
     let leftovers = EngineLeftovers(of: folder)
     let source = try LabSource(saved) { [settings] in
       try leftovers.add(settings)

@@ -21,7 +21,7 @@ struct LabUpCommand: ParsableCommand {
     discussion: """
       By default the lab is a swarm of 1 manager and 3 workers. With --bare the nodes are in no swarm, so that you can run \
       `docker swarm init` and `join` yourself. Asking a running lab for more managers, workers or shared folders \
-      adds them. --real and --containers real convert a simulated lab, and keep that as NAME-simulated.
+      adds them. --real converts a simulated lab, and keeps that as NAME-simulated.
 
       Examples:
         swarmlab up --managers 3 --workers 2
@@ -69,8 +69,7 @@ struct LabUpCommand: ParsableCommand {
       "Give all nodes one shared copy of this folder, at /vagrant or at the path. Repeat it to copy your changes.",
       valueName: "folder[:path]"))
   var project: ProjectFolder?
-  @OptionGroup(title: "Real machine options") var realMachines: RealMachineOptions
-  @OptionGroup(title: "Real container options") var real: RealContainerOptions
+  @OptionGroup(title: "Real lab options") var real: RealContainerOptions
   @Option(
     name: .customLong("images"),
     help: ArgumentHelp(
@@ -97,7 +96,7 @@ struct LabUpCommand: ParsableCommand {
   }
 
   mutating func validate() throws {
-    try validateRealMachinesAndProject()
+    try validateProject()
     if json, foreground { throw ValidationError("--json describes a lab once `up` has ended; leave out --foreground.") }
     if json, gateway.listen != nil {
       throw ValidationError("--json describes a lab once `up` has ended; leave out --listen.")
@@ -124,11 +123,11 @@ struct LabUpCommand: ParsableCommand {
     if !real.areWanted, !restoresRealLab, let context = real.engine {
       throw ValidationError(
         "To copy that swarm, run `swarmlab capture --context \(context.shellWord) swarm.json`, and then "
-          + "`swarmlab up --from swarm.json`. Here --context needs --containers real, which starts the lab's "
+          + "`swarmlab up --from swarm.json`. Here --context needs --real, which starts the lab's "
           + "containers on that engine.")
     }
     if imageScope != nil, !real.areWanted {
-      throw ValidationError("--images is for real containers: add --containers real.")
+      throw ValidationError("--images is for real containers: add --real.")
     }
     if !restoresRealLab, (try? lab.labFolder().readConfiguration())?.real == nil || real.containers == .simulated {
       try real.requireRealContainersForShares()
@@ -193,7 +192,7 @@ struct LabUpCommand: ParsableCommand {
 
   func start(then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void) throws {
     try requireProjectPathOfLab()
-    if try tryRestoreRealLab(then: ready) || tryConvertLab(then: ready) || tryAddRealMachines(then: ready) { return }
+    if try tryRestoreRealLab(then: ready) || tryConvertLab(then: ready) { return }
     guard let from else { return try startLabServer(then: ready) }
     guard let swarm = try CapturedLab.readSwarm(at: from) else {
       if seed != nil || speed != nil || images.imageLock != nil {
@@ -259,6 +258,7 @@ struct LabUpCommand: ParsableCommand {
       MountNoticePrinter.printNotices(of: folder)
       ready(folder, plan, isNew)
     }
+    if source == nil { try addMachines(toStoppedLab: folder) }
     let copied = source?.configuration
     let (hold, plan, isNew) = try lockOrCreateLab(folder, for: lessonFile, copying: copied)
     defer { withExtendedLifetime(hold) {} }
@@ -392,7 +392,7 @@ struct LabUpCommand: ParsableCommand {
   /// Returns whether the options ask for the real containers that the lab has, and for nothing else.
   private func optionsOnlyRepeatContainers(of plan: LabConfiguration, in folder: LabFolder) throws -> Bool {
     guard real.containers == .real, plan.real?.choice == .all, imageScope == nil else { return false }
-    if !realMachines.areMet(by: plan.real?.machines) { return false }
+    if real.namesOtherImage(than: plan.real?.machines) { return false }
     if describesMachinesOrImages || images.imageLock != nil { return false }
     return try real.engine == nil || real.makeRealEngineSettings(for: folder)?.host == plan.real?.host
   }
@@ -443,9 +443,7 @@ struct LabUpCommand: ParsableCommand {
     var real = requested.real
     real?.shared = existing.real?.shared ?? []
     if imageScope == nil { real?.keepsImagesPerNode = existing.real?.keepsImagesPerNode ?? false }
-    if realMachines.areMet(by: existing.real?.machines), real?.machines == nil || existing.real?.machines != nil {
-      real?.machines = existing.real?.machines
-    }
+    if !self.real.namesOtherImage(than: existing.real?.machines) { real?.machines = existing.real?.machines }
     return hasSameNodes && existing.managers == requested.managers
       && existing.catalog == catalog
       && existing.real == real && existing.machineDefaults == requested.machineDefaults
@@ -486,15 +484,14 @@ struct LabUpCommand: ParsableCommand {
     plan.projectPath = project?.path
     if let lessonFile, lessonFile.document.hasRealContainers {
       guard real.containers == .real || !real.areGiven, speed ?? 1 == 1 else {
-        throw LabError.refused("\(lessonFile.id) has `containers: real`: leave out --containers and --speed.")
+        throw LabError.refused("\(lessonFile.id) asks for a real lab: leave out --containers and --speed.")
       }
-      plan.real = try plan.real ?? RealContainerOptions.parse(["--containers", "real"]).requireRealEngine(for: folder)
+      plan.real = try plan.real ?? RealContainerOptions.parse(["--real"]).requireRealEngine(for: folder)
     }
     plan.real?.keepsImagesPerNode = imageScope != .shared
     plan.isComposed = file != nil
     plan.machineDefaults = lessonFile?.document.machineDefaults ?? DaemonFlags()
-    plan.real?.machines = try realMachineSettings(for: lessonFile)
-    try plan.useArchitectureOfRealEngine()
+    if plan.real != nil { try plan.planMachines(image: real.machineImage(ofLabFile: lessonFile?.document.nodeImage)) }
     guard machines.areGiven else { return plan }
     try RequestedMachines(machines, nodeNames: nodes.map(\.name)).apply(to: &plan)
     if let mismatch = lessonFile?.describeVersionMismatch(with: plan) {

@@ -53,6 +53,8 @@ struct RecreateLabCommand: ParsableCommand {
     // Real containers that only the last lesson asked for end with it.
     if !lesson.document.hasRealContainers, Lesson(of: folder)?.document.hasRealContainers != true {
       plan.real = old?.real
+      plan.real?.machines = nil
+      try plan.planMachines(image: old?.real?.machines?.image ?? RealContainerOptions.parse([]).machineImage())
     }
     // The old lab keeps its containers and volumes.
     plan.real?.identity = RealLabIdentity(newFor: folder)

@@ -26,18 +26,14 @@ final class LabConverter {
   /// How long the nodes and the registries may take to return.
   private static let recoverySeconds: Int = 60
 
-  init(_ folder: LabFolder, settings: RealContainerSettings) throws {
+  init(_ folder: LabFolder, settings: RealContainerSettings, machineImage: String?) throws {
     var plan = try folder.readConfiguration()
     guard plan.canBeConverted else {
       throw LabError.refused(
         "lab \(folder.name) comes from a class or a capture, and stays simulated. Start another one with --name.")
     }
-    if settings.machines != nil, plan.isComposed {
-      throw LabError.refused(
-        "the nodes of lab \(folder.name) are docker:dind services, and no machines. Use --containers real.")
-    }
     plan.real = settings
-    try plan.useArchitectureOfRealEngine()
+    try plan.planMachines(image: machineImage)
     plan.speed = 1
     plan.catalog.preloaded = []
     self.folder = folder
@@ -50,9 +46,9 @@ final class LabConverter {
   func convert() throws {
     // Nothing needs undoing, so Ctrl+C ends even a long build at once.
     signal(SIGINT, SIG_DFL)
-    try plan.requireMachineImage()
     // The converted lab's start removes what interrupted conversions have left, and so does `down`.
     if let settings = plan.real { try EngineLeftovers(of: folder).add(settings) }
+    try plan.requireMachineImage()
     let draft = LabDraft(succeeding: folder)
     let names = plan.machines.map(\.name)
     func readState() throws -> (world: PersistedWorld, epoch: UInt64) {

@@ -4,7 +4,7 @@ import LabClient
 import LabStore
 import OSSupport
 
-/// `up --real` and `up --containers real` for a lab that exists already, or that comes from a file.
+/// `up --real` for a lab that exists already, or that comes from a file.
 extension LabUpCommand {
   /// Converts the lab, and returns false if the options do not ask for that.
   func tryConvertLab(then ready: (LabFolder, LabConfiguration, _ isNew: Bool) -> Void) throws -> Bool {
@@ -14,15 +14,13 @@ extension LabUpCommand {
     let isSimulated = existing != nil && existing?.real == nil
     guard from != nil || isSimulated, var settings = try real.requireRealEngine(for: folder) else { return false }
     settings.keepsImagesPerNode = imageScope != .shared
-    settings.machines = try realMachines.settings()
     if let from, try CapturedLab.readSwarm(at: from) != nil {
-      throw LabError.refused("a capture has no secrets and no files, so it stays simulated: leave out --containers.")
+      throw LabError.refused("a capture has no secrets and no files, so it stays simulated: leave out --real.")
     }
 
     // The same command without real containers opens, repairs, checks and grows the lab.
     var simulated = self
     simulated.real = try RealContainerOptions.parse([])
-    simulated.realMachines = try RealMachineOptions.parse([])
     simulated.foreground = false
     if let existing, from == nil, folder.isRunning {
       let lessonFile = try lesson.map { try LabFileLoader.readLesson($0, for: folder) }
@@ -32,7 +30,7 @@ extension LabUpCommand {
       try simulated.start { _, _, _ in }
     }
 
-    let converter = try LabConverter(folder, settings: settings)
+    let converter = try LabConverter(folder, settings: settings, machineImage: real.machineImage())
     try converter.convert()
     try resuming(folder).startLabServer { folder, plan, isNew in
       converter.restoreRunningState()

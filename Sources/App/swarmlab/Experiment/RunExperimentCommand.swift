@@ -36,7 +36,7 @@ struct RunExperimentCommand: ParsableCommand {
 
       With --context alone, it reads that swarm as `capture` does, and tests a simulated copy.
 
-      With --containers real, your own images run on your Docker engine, in real time. --context then names the \
+      With --real, your own images run on your Docker engine, in real time. --context then names the \
       engine that runs them. The report shows where they differ from what was inferred, and --describe prints the \
       corrected description. No program starts on a member of a swarm without a yes on a terminal, or --yes.
 
@@ -46,7 +46,7 @@ struct RunExperimentCommand: ParsableCommand {
       Examples:
         swarmlab experiment -c stack.yml --max-outage 10s --html report.html
         swarmlab experiment -c stack.yml --against origin/main --format markdown
-        swarmlab experiment -c stack.yml --containers real --describe > app.yml
+        swarmlab experiment -c stack.yml --real --describe > app.yml
       """)
 
   @OptionGroup var definition: ExperimentDefinitionOptions
@@ -63,7 +63,7 @@ struct RunExperimentCommand: ParsableCommand {
       "With --open: repeat the run's faults at their times, or stay paused before the first. (default: replay on a terminal)"
   )
   var replay: Bool?
-  @Flag(help: "With --containers real: stop at the first run that does not pass, and leave its lab running.")
+  @Flag(help: "With --real: stop at the first run that does not pass, and leave its lab running.")
   var keep: Bool = false
   @OptionGroup var lab: LabNameOption
   @Option(help: ArgumentHelp("Run the seeds as a job on the real swarm of this Docker context.", valueName: "context"))
@@ -72,7 +72,6 @@ struct RunExperimentCommand: ParsableCommand {
   var image: String = "swarmlab"
   @OptionGroup(title: "Real engine options") var backend: RealSwarmBackendOptions
   @OptionGroup(title: "Real engine options") var real: RealContainerOptions
-  @Flag(name: .customLong("real"), help: "The same as --containers real.") var asksForRealContainers: Bool = false
 
   var command: ExperimentRunOptions { ExperimentRunOptions(definition, flags: flags, reports: reports, gate: gate) }
 
@@ -80,14 +79,8 @@ struct RunExperimentCommand: ParsableCommand {
   private var sourceContext: String? { real.areWanted ? nil : real.engine }
 
   mutating func validate() throws {
-    if asksForRealContainers {
-      if real.containers ?? .real != .real || !real.realImage.isEmpty {
-        throw ValidationError("--real makes all containers real; leave out --containers and --real-image.")
-      }
-      real.containers = .real
-    }
     if backend.yes, backend.backend == nil, on == nil, !real.areWanted {
-      throw ValidationError("--yes is for a real swarm: add --backend, --on or --containers real.")
+      throw ValidationError("--yes is for a real swarm: add --backend, --on or --real.")
     }
     try command.validate()
     try real.requireRealContainersForShares()
@@ -102,7 +95,7 @@ struct RunExperimentCommand: ParsableCommand {
     if real.areWanted { try validateRealContainers() }
     if keep, !real.areWanted || command.describe {
       throw ValidationError(
-        "--keep is for the scenarios of --containers real. To see a simulated run, use --open SCENARIO.")
+        "--keep is for the scenarios of --real. To see a simulated run, use --open SCENARIO.")
     }
     if replay != nil, open == nil { throw ValidationError("--replay needs --open SCENARIO.") }
     if [open, on, backend.backend].compactMap({ $0 }).count > 1 {
@@ -119,10 +112,10 @@ struct RunExperimentCommand: ParsableCommand {
 
   private func validateRealContainers() throws {
     if real.containers != .real {
-      throw ValidationError("An experiment cannot mix real programs with stand-ins: use --containers real.")
+      throw ValidationError("An experiment cannot mix real programs with stand-ins: use --real.")
     }
     if open != nil || on != nil || backend.backend != nil {
-      throw ValidationError("--containers real runs in a lab of its own; leave out --open, --on and --backend.")
+      throw ValidationError("--real runs in a lab of its own; leave out --open, --on and --backend.")
     }
     try command.validateForRealContainers()
   }

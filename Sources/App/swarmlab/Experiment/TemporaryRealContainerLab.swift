@@ -14,10 +14,11 @@ import SimBase
 import SimServers
 import World
 
-/// The lab in which `experiment --containers real` runs. It is created anew for each run, and removed afterwards.
+/// The lab in which `experiment --real` runs. It is created anew for each run, and removed afterwards.
 struct TemporaryRealContainerLab {
   private let folder: LabFolder
   private let settings: RealContainerSettings
+  private let machineImage: String?
 
   /// Returns nil if the options do not ask for real containers.
   init?(named name: String, options: RealContainerOptions) throws {
@@ -26,6 +27,7 @@ struct TemporaryRealContainerLab {
     folder = try LabFolderLocator.current().labFolder(named: name)
     guard let settings = try options.makeRealEngineSettings(for: folder) else { return nil }
     self.settings = settings
+    machineImage = try options.machineImage()
     for path in settings.shared {
       CommandLineIO.writeError("Your programs may be killed while they write to \(path.printable).")
     }
@@ -55,7 +57,9 @@ struct TemporaryRealContainerLab {
   private func run(
     _ seeded: SeededPlan, observer: RealProgramObserver, body: (any ExperimentBackend) throws -> Bool
   ) throws {
-    let lab = TemporaryLab(folder: folder, configuration: makeConfiguration(for: seeded))
+    var configuration: LabConfiguration = makeConfiguration(for: seeded)
+    if seeded.plan.entersNodes { try configuration.planMachines(image: machineImage) }
+    let lab = TemporaryLab(folder: folder, configuration: configuration)
     try lab.start()
     let outcome = Result { () -> Bool in
       let backend = try RealContainerBackend(folder, observer: observer)

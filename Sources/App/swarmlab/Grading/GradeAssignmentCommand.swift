@@ -68,7 +68,7 @@ struct GradeAssignmentCommand: ParsableCommand {
   private func describeModels(in book: GradeBook) -> String {
     let count: Int = book.entries.count(where: \.grade.restsOnModels)
     if count == 0 { return "No grade rests on a model." }
-    let advice: String = hasRealContainers ? "" : " `--containers real` grades them with real programs."
+    let advice: String = hasRealContainers ? "" : " `--real` grades them with real programs."
     return
       "\(count == 1 ? "1 grade rests" : "\(count) grades rest") on models, which the column `reasons` names.\(advice)"
   }
@@ -85,7 +85,12 @@ struct GradeAssignmentCommand: ParsableCommand {
   private func requireWorkingLab(for lesson: Lesson, catalog: ImagePersonaCatalog) throws {
     if hasRealContainers {
       let folder = try LabFolderLocator.current().labFolder(named: "run-0")
-      _ = try RealContainerOptions.parse(["--containers", "real"]).requireRealEngine(for: folder)
+      let plan: LabConfiguration = try LabUpCommand.makeLabConfiguration(for: lesson, in: folder, addressBlock: 0)
+      guard plan.real?.machines != nil else {
+        throw LabError.refused(
+          "the checks run on the nodes' machines, which need Docker 26 or later. Upgrade the engine.")
+      }
+      try plan.requireMachineImage()
       return
     }
     let seed = LabFileLoader.seedOfExpectedOutputs(of: lesson.document)

@@ -72,9 +72,8 @@ struct AssignmentOptions: ParsableArguments {
       "The command that deploys a project in its lab. (default: the assignment's, or else run.sh or deploy.sh)",
       valueName: "command"))
   var command: String?
-  @Option(help: ArgumentHelp("`real` runs the students' programs on your Docker engine.", valueName: "kind"))
-  var containers: ContainerKind?
-  @Flag(help: "The same as --containers real.") var real: Bool = false
+  @Flag(help: "Run the students' programs in a real lab, on your Docker engine.") var real: Bool = false
+  @Option(help: ArgumentHelp("`real` is the same as --real.", valueName: "kind")) var containers: ContainerKind?
   @Option(
     help: ArgumentHelp("The encoding of names in zip files that are not in UTF-8, such as CP949.", valueName: "name"))
   var zipEncoding: String?

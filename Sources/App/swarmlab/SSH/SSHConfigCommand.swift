@@ -25,11 +25,12 @@ struct SSHConfigCommand: ParsableCommand {
 
   func run() throws {
     let folder = try lab.existingLabFolder()
-    guard let real = try folder.readConfiguration().real, real.machines != nil else {
+    guard let real = try folder.readConfiguration().real else {
       throw LabError.refused(
         "the nodes of lab \(folder.name) are simulated, and have no SSH server. "
           + "`\(CommandLineIO.program) up\(lab.nameArgument) --real` makes them real machines.")
     }
+    if real.machines == nil { throw LabError.refused(RealMachineSettings.describeAbsence(inLab: folder.name)) }
     try folder.checkRunning()
     let listed: [JSON] = try LabControlSocketClient(folder).get("/machines")["nodes"].array ?? []
     let nodes: [(node: ClusterNode, role: String?)] = listed.map { (ClusterNode(status: $0), $0["role"].string) }

@@ -91,7 +91,7 @@ package final class MachineFileSystem {
   func pushLocalWrites() {
     guard isView else { return }
     let changes = tree.takeRecordedWrites()
-    tree.startRecordingWrites(realPaths: backend.realPaths(of: machine.name))
+    tree.startRecordingWrites()
     if changes.isEmpty { return }
     do { try backend.applyFileChanges(changes, toNode: machine.name) } catch { self.error = error }
   }
@@ -101,7 +101,7 @@ package final class MachineFileSystem {
     pushLocalWrites()
     guard machine != .laptop, realMachine == nil, let fresh = backend.files(of: machine.name) else { return }
     if !tree.isUnmodifiedCopy(of: fresh) { replace(with: fresh) }
-    tree.startRecordingWrites(realPaths: backend.realPaths(of: machine.name))
+    tree.startRecordingWrites()
     isView = true
   }
 }

@@ -133,7 +133,6 @@ package final class ShellProcessRunner {
     switch action {
     case .write(let stream, let bytes): write(stream, bytes)
     case .run(let id, let command): startProgram(BuiltInProgramProcess(id, command, in: self))
-    case .awaitRealFiles(let id): reportOutcomeOfWrites(to: id)
     case .feed(let id, let bytes): programs[id]?.appendInput(bytes)
     case .endFeed(let id): programs[id]?.isFullyFed = true
     case .signal(let id, 2): programs[id]?.handleInterruptSignal()
@@ -145,15 +144,6 @@ package final class ShellProcessRunner {
 
   private func reportMissingTool(_ text: String) {
     console.gapCollector?.add(Gap(.missingMachineTool, text, of: machine.name))
-  }
-
-  private func reportOutcomeOfWrites(to id: ExternalProcessID) {
-    files.pushLocalWrites()
-    let error = files.error.take()
-    scheduler.startTask { [self] in
-      if let error { send(.wrote(id, .error, Array("sh: \(error)\n".utf8))) }
-      send(.ended(id, status: error == nil ? 0 : 1))
-    }
   }
 
   private func startProgram(_ program: BuiltInProgramProcess) {

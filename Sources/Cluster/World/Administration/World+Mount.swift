@@ -122,9 +122,8 @@ extension World {
         $0.host == command.host && ($0.source == name || $0.target == FileTree.normalizedPath(name))
       }
       guard let mount else { throw command.makeError("umount: \(name): not mounted.", exitCode: Self.mountFailure) }
-      let target = LabPath(mount.target, in: .disk(node: command.host.index))
-      let isFixed: Bool = hasRealMachine(command.host) && mount.folder == Self.projectFolder
-      if isFixed || realRecords.paths.contains(where: target.overlaps) {
+      let isFixed: Bool = hasRealMachine(command.host) && isBootMount(mount)
+      if isFixed || realRecords.paths.contains(where: mount.pathOnNode.overlaps) {
         throw command.makeError("umount: \(name): target is busy.", exitCode: Self.mountFailure)
       }
       detachFolder(at: mount.target, on: command.host)

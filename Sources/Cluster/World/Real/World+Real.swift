@@ -21,10 +21,13 @@ extension World {
 
   mutating func collectRequestsToRealDocker(from host: HostID) {
     for request in nodeSlots[host].node.drainRealDockerEngineRequests() {
-      if case .shareImage(let image, let name) = request {
-        if sharesBuiltImages { recordBuiltImage(image, named: name) }
-      } else {
-        realActions.append((host, request))
+      switch request {
+      case .shareImage(let image, let name): if sharesBuiltImages { recordBuiltImage(image, named: name) }
+      case .changedMount(let mount, let old, let new):
+        // A share's writes are sent when they reach its server.
+        guard let folder = self[host].engine.location(of: mount, onNode: host.index) else { continue }
+        sendWrites(in: folder, from: old, to: new)
+      default: realActions.append((host, request))
       }
     }
   }
@@ -82,9 +85,6 @@ extension World {
       [plan.nodes[machine.index].name, self[machine].hostname, plan.nodes[machine.index].ip]
     }
     facts.realPaths = realPathsInShell(of: host)
-    if host == laptop {
-      facts.realPathsOfMachines = SortedMap(fleet.machines.map { ($0.key, realPathsInShell(of: $0.value)) })
-    }
     return facts
   }
 

@@ -6,9 +6,8 @@ import SwarmNode
 
 /// The lab's side of the files that real containers mount.
 ///
-/// A path belongs to the simulation until a real container mounts it, and to the real engine from then on. The
-/// simulation keeps a copy for shells and simulated containers. The lab's server passes their writes on, and refreshes
-/// the copy while one of them may read it (ADR 44).
+/// A path belongs to the simulation until a real program needs it, and to the real engine from then on. The simulation
+/// then has a snapshot, which is taken just before it is read (ADR 44).
 extension World {
   /// Returns the simulation's files of a file system; nil if its volume or machine has been removed.
   public func files(in fileSystem: LabFileSystem) -> FileTree? {
@@ -19,19 +18,22 @@ extension World {
     }
   }
 
-  /// The simulation's files of each file system in which the real engine owns a path.
-  public var copiesOfRealFiles: SortedMap<LabFileSystem, FileTree> {
-    SortedMap(realRecords.paths.compactMap { path in files(in: path.fileSystem).map { (path.fileSystem, $0) } })
+  /// The file systems in which the real engine owns a path, without removed ones.
+  public var realFileSystems: [LabFileSystem] {
+    Set(realRecords.paths.map(\.fileSystem)).filter { files(in: $0) != nil }.sorted()
   }
 
   /// Returns the real engine's paths on a machine's disk and in its volumes.
   public func realPaths(on host: HostID) -> [LabPath] { realRecords.paths.filter { $0.fileSystem.node == host.index } }
 
-  /// Returns the real engine's paths that a node's simulated shell may read. It reads few of a real machine's files.
-  public func realPathsReadByShell(of host: HostID) -> [LabPath] {
-    if hasRealMachine(host) { return settingsPaths(ofMachineOf: host) }
-    return realPaths(on: host) + realPaths(overlapping: folderMounts.filter { $0.host == host }.map(\.folder))
+  /// Returns the real engine's paths that a view of a node's files shows. It shows few of a real machine's.
+  public func realPaths(shownOn host: HostID) -> [LabPath] {
+    let mounted: [LabPath] = realPaths(overlapping: folderMounts.filter { $0.host == host }.map(\.folder))
+    return (hasRealMachine(host) ? settingsPaths(ofMachineOf: host) : realPaths(on: host)) + mounted
   }
+
+  /// The real engine's paths among the laptop's own files, into which the user's mounted folders are uploaded.
+  public var realPathsOfLaptop: [LabPath] { realPaths(on: laptop).filter { !$0.isInVolume } }
 
   /// Returns the real engine's paths as the machine's shell names them, without those of removed volumes.
   public func realPathsInShell(of host: HostID) -> [String] {
@@ -42,35 +44,11 @@ extension World {
   public func realPaths(shownIn id: ContainerID, on host: HostID) -> [LabPath] {
     guard !realRecords.paths.isEmpty, let container = self[host].engine.container(id) else { return [] }
     let machine = nodeRepresentedByContainer(id, on: host)
-    return (machine.map(realPathsReadByShell(of:)) ?? [])
+    return (machine.map(realPaths(shownOn:)) ?? [])
       + realPaths(overlapping: mountedPaths(of: container, on: host))
   }
 
-  /// The real engine's paths that a shell or a simulated container may be reading now.
-  public var realPathsWithReaders: [LabPath] {
-    if realRecords.paths.isEmpty { return [] }
-    var read: [LabPath] = []
-    for host in hosts {
-      let engine = self[host].engine
-      for container in engine.containers where container.state.isRunning {
-        if engine.runsOnRealDocker(container.id) {
-          // The laptop merges the user's own edits with what its containers write.
-          if host == laptop {
-            read += mountedPaths(of: container, on: host).filter { $0.fileSystem == .disk(node: host.index) }
-          }
-          continue
-        }
-        read += mountedPaths(of: container, on: host)
-        guard let machine = nodeRepresentedByContainer(container.id, on: host) else { continue }
-        if engine.containersWithExecs.contains(container.id) { read += realPathsReadByShell(of: machine) }
-        // What is mounted into a machine is read through the laptop and other machines.
-        read += container.mounts.map { LabPath($0.target, in: .disk(node: machine.index)) }
-      }
-    }
-    return realPaths(overlapping: read)
-  }
-
-  private func realPaths(overlapping paths: [LabPath]) -> [LabPath] {
+  func realPaths(overlapping paths: [LabPath]) -> [LabPath] {
     realRecords.paths.filter { paths.contains(where: $0.overlaps) }
   }
 
@@ -123,10 +101,10 @@ extension World {
     shareRealPaths(of: path.fileSystem)
   }
 
-  /// Where a node gets the lab's copy of the files that the real engine has lost.
+  /// Where a node gets the lab's snapshot of the files that the real engine has lost.
   public static let lostAndFoundFolder: String = "/lost+found"
 
-  /// Returns the files of the lab's copy that must not take the place of lost ones. The copy may be old, and lacks large
+  /// Returns the files of the lab's snapshot that must not take the place of lost ones. It may be old, and lacks large
   /// files. A node's settings and the project's folder stay, since no container has written them.
   public func remainsOfLostFiles(in fileSystem: LabFileSystem) -> [(path: LabPath, entry: FileEntry)] {
     guard fileSystem != .disk(node: laptop.index), let files = files(in: fileSystem) else { return [] }
@@ -159,21 +137,22 @@ extension World {
 
   private mutating func shareRealPaths(of fileSystem: LabFileSystem) {
     if let node = fileSystem.node { shareRealLabFacts(with: HostID(node)) }
-    if hasLaptop { shareRealLabFacts(with: laptop) }
   }
 
   /// Gives up the real engine's files of a machine whose disk is erased.
   mutating func dropRealPaths(on host: HostID) { realRecords.paths.removeAll { $0.fileSystem.node == host.index } }
 
+  /// Changes the snapshot of real files, and sends nothing.
   mutating func applyRealChanges(_ changes: FileTreeChanges, to fileSystem: LabFileSystem) {
     guard files(in: fileSystem) != nil else { return }
     switch fileSystem {
-    case .disk(let node): applyFileChanges(changes, to: HostID(node))
+    case .disk(let node): changeDisk(of: HostID(node)) { $0.nodeSlots[HostID(node)].node.applyFileChanges(changes) }
     case .volume(let node, let name, _):
       let now = now
       wakeHealthChecks(of: HostID(node))
       wakeProbes(using: .cluster)
       nodeSlots[HostID(node)].node.mutateEngineWithoutEvents { $0.applyChanges(changes, toVolume: name, at: now) }
+      syncFolderMounts()
     case .outsideServers:
       outsideFiles.apply(changes)
       syncFolderMounts()

@@ -25,7 +25,7 @@ extension World {
     "/etc/bash.bashrc", "/etc/group", "/etc/passwd", "/etc/profile", "/etc/shadow", "/etc/ssh/ssh_config",
     "/etc/ssh/sshd_config", "/etc/sudoers",
   ]
-  /// The files of a machine that the simulation reads, and of which it therefore has a copy.
+  /// The files of a machine that the simulation reads, and of which it therefore has a snapshot.
   package static let machineSettingsPaths: [String] =
     [
       "/etc/docker", "/etc/exports", "/etc/fstab", "/etc/hostname", "/etc/hosts",
@@ -38,13 +38,8 @@ extension World {
     "ufw", "umount", recordPackageCommandName,
   ]
 
-  /// Returns whether a node gets a real machine when somebody enters it. A `docker:dind` container that binds the
-  /// laptop's files gets none, since only a simulated shell can show those.
-  package func usesRealMachine(_ host: HostID) -> Bool {
-    guard plan.engine.usesRealMachine, host != laptop else { return false }
-    let container: Container? = fleet.container(of: host).flatMap { self[laptop].engine.container($0) }
-    return container?.mounts.contains { $0.kind == .bind } != true
-  }
+  /// Returns whether a node gets a real machine when somebody enters it.
+  package func usesRealMachine(_ host: HostID) -> Bool { plan.engine.usesRealMachine && host != laptop }
 
   /// Returns whether a node's real machine has been made, even if it is off.
   package func hasRealMachine(_ host: HostID) -> Bool {
@@ -53,20 +48,22 @@ extension World {
 
   package func isRealMachineRunning(_ host: HostID) -> Bool { traffic.realMachines.contains(host) && isPoweredOn(host) }
 
+  /// Returns the real files that a node's engine reads by itself: its settings, and the users of its registries.
   package func settingsPaths(ofMachineOf host: HostID) -> [LabPath] {
-    let settings = Self.machineSettingsPaths.map { LabPath($0, in: .disk(node: host.index)) }
-    return settings.filter(realRecords.owns)
+    let settings: [LabPath] = Self.machineSettingsPaths.map { LabPath($0, in: .disk(node: host.index)) }
+    let mounted: [FolderMount] = folderMounts.filter { settings.contains(where: $0.pathOnNode.overlaps) }
+    let ofRegistries: [LabPath] = self[host].engine.registriesWithLogins.flatMap { realPaths(shownIn: $0, on: host) }
+    return settings.filter(realRecords.owns) + realPaths(overlapping: mounted.map(\.folder)) + ofRegistries
   }
 
-  /// Returns the node that a name means to the laptop's `docker exec`, if it is on and has or gets a real machine.
-  package func nodeWithRealMachine(forContainer name: String) -> HostID? {
-    guard plan.engine.usesRealMachine else { return nil }
+  /// Returns the node that a name means to the laptop's `docker exec`, if it is on.
+  package func runningNode(forContainer name: String) -> HostID? {
     let world = withLaptop
     // In a lab's first moments the node is on, while the container that stands for it is still starting.
     guard let container = try? world[laptop].engine.container(.typed(name)), container.state.status != .paused,
       let host = world.fleet.machines[container.id]
     else { return nil }
-    return world.usesRealMachine(host) && world.isPoweredOn(host) ? host : nil
+    return world.isPoweredOn(host) ? host : nil
   }
 
   /// Returns when a node was last switched on, and whether it was then, or before that, shut down in good order.
@@ -77,15 +74,15 @@ extension World {
 
   // MARK: Files
 
-  /// Returns what users have made on a node before it got its machine, at the machine's paths. The rest is a sketch of a
-  /// system, or the lab's own.
+  /// Returns what users have made on a node before it got its machine, or have built into its container's image, at the
+  /// machine's paths. The rest is a sketch of a system, or the lab's own.
   package func entriesForNewMachine(of host: HostID) -> [(path: String, entry: FileEntry)] {
     let mounted: [String] = folderMounts.filter { $0.host == host }.map(\.target)
     let left: [String] = mounted + Self.simulatedFolders
-    return self[host].engine.machineFiles.storedEntries(from: "/").compactMap { path, entry in
-      guard entry.modified > .zero, path != "/", !left.contains(where: { FileTree.path(path, isWithin: $0) }) else {
-        return nil
-      }
+    let built = fleet.container(of: host).map { self[laptop].engine.builtEntries(ofNodeContainer: $0) } ?? []
+    let written = self[host].engine.machineFiles.storedEntries(from: "/").filter { $0.entry.modified > .zero }
+    return (built + written).compactMap { path, entry in
+      guard path != "/", !left.contains(where: { FileTree.path(path, isWithin: $0) }) else { return nil }
       // A simulated package leaves such a file for each of its programs.
       if FileTree.path(path, isWithin: "/usr/bin"), entry.content == .file([]) { return nil }
       let isInUsr: Bool = ["/bin", "/lib", "/lib64", "/sbin"].contains { FileTree.path(path, isWithin: $0) }

@@ -13,8 +13,6 @@ struct RealDockerProcessTable: Sendable {
   var shareFolders: SortedMap<String, LabPath> = [:]
   /// The sizes of the real containers' writable layers, as they were last measured.
   var layerSizes: SortedMap<ContainerID, UInt64> = [:]
-  /// The shells that wait for the real engine to repeat their changes of files.
-  var fileWaits: SortedMap<RealProcessID, (owner: ContainerProcessKey, external: ExternalProcessID)> = [:]
 
   func process(of owner: ContainerProcessKey) -> RealProcessID? { owners.first { $0.value == owner }?.key }
 }
@@ -141,7 +139,6 @@ extension Engine {
       guard let number = disk.numbers[id], memory.running[number]?.phase == .starting(.distantFuture) else { return }
       resumeStartAfterDependencyCheck(of: id, failure: nil, at: now)
     case .foundPortTaken(let id, let index): handleTakenPort(at: index, of: id, at: now, into: &out)
-    case .confirmedFileEdits(let id, let failure): resumeShell(awaiting: id, failure: failure, at: now, into: &out)
     case .tookOver, .lostFiles, .changedFiles, .droppedPacket, .machineChanged:
       preconditionFailure("the world handles the events that concern no engine")
     case .started(let id):

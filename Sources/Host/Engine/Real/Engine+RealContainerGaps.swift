@@ -1,4 +1,5 @@
 import EngineTypes
+import Shell
 import SimBase
 
 /// Lists, for `status`, the models in a lab with real containers, and the settings that real containers do not get.
@@ -6,7 +7,19 @@ extension Engine {
   var realContainerGaps: [Gap] {
     disk.containers.flatMap { number, container -> [Gap] in
       guard container.state.isRunning, !isNodeContainer(number) else { return [] }
-      return realContainerGaps(of: container, number: number).map { Gap(.ignoredSetting, $0, of: container.subject) }
+      let texts: [String] = realContainerGaps(of: container, number: number) + snapshotGaps(of: container)
+      return texts.map { Gap(.ignoredSetting, $0, of: container.subject) }
+    }
+  }
+
+  private func snapshotGaps(of container: Container) -> [String] {
+    if container.isReal { return [] }
+    return container.mounts.compactMap { mount in
+      // The node's index is no part of the shell's path.
+      guard !mount.isBindOfEngineFiles, let source = location(of: mount, onNode: 0)?.pathInShell,
+        realLab.realPaths.contains(where: { FileTree.pathsOverlap($0, source) })
+      else { return nil }
+      return "as a model, it has a snapshot of \(mount.target), and may miss what real programs write there"
     }
   }
 

@@ -33,13 +33,13 @@ public enum RealDockerEngineRequest: Sendable {
   case call(RequestID, RealEngineCall)
   /// Ends a call whose client has disconnected.
   case cancelCall(RequestID)
-  /// Updates the lab's copy of the files that a starting simulated container mounts. The engine replies with
+  /// Takes a snapshot of the real files that a starting simulated container mounts. The engine replies with
   /// `.refreshedFiles`, or with `.foundPortTaken`.
   case refreshFiles(ContainerID)
-  /// Repeats what a simulated program has done to this machine's files.
-  case editFiles(HostFileEdit)
-  /// Asks for the outcome of the edits just before it. The engine replies with `.confirmedFileEdits`.
-  case confirmFileEdits(RealProcessID)
+  /// Says that a model or an upload has changed the files of a mount. The world turns this into `writeFiles`.
+  case changedMount(Mount, old: FileTree, new: FileTree)
+  /// Writes to files that the real engine owns.
+  case writeFiles([RealFileWrite])
   /// Starts the node's real machine, which replies with `.machineChanged`.
   case startMachine
   /// Like `fetch`, but asks no registry. Without a copy on the real engine, the reply has this failure.
@@ -121,9 +121,7 @@ public enum RealDockerEngineEvent: Sendable, Equatable {
   case tookOver(LabPath)
   /// The real engine no longer has a file system, so the lab's copy counts again.
   case lostFiles(LabFileSystem)
-  /// The real engine has repeated a shell's changes of files, or has failed to.
-  case confirmedFileEdits(RealProcessID, failure: String?)
-  /// Real containers have changed files, and the lab's copy must follow.
+  /// A new snapshot of real files differs from the last one.
   case changedFiles(LabFileSystem, FileTreeChanges)
   /// A fault has dropped a packet between two real containers. `route` is that of its `RealPacketFlow`.
   case droppedPacket(route: Int, byteCount: Int)

@@ -74,8 +74,6 @@ public struct RealLabFacts: Sendable {
   public var machineNames: [String] = []
   /// The paths in this machine's shell whose files the real engine stores.
   public var realPaths: [String] = []
-  /// On the laptop, the same for the machine that each of its containers represents.
-  public var realPathsOfMachines: SortedMap<ContainerID, [String]> = [:]
   /// Who has sent the request that the engine is about to handle.
   public var client: Client = .outside
 

@@ -73,7 +73,7 @@ extension Engine {
     disk.volumes.read(name) { $0.created == created ? $0.files : nil }
   }
 
-  /// Applies what real containers have written to the lab's copy of a volume.
+  /// Applies what real containers have written to the lab's snapshot of a volume.
   public mutating func applyChanges(_ changes: FileTreeChanges, toVolume name: String, at now: Instant) {
     recordChangeOfMountedFiles(at: now)
     disk.volumes.update(name) { $0.files.apply(changes) }

@@ -39,7 +39,7 @@ enum FileApplets {
       if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == true && !takesDirectories {
         throw .isDirectory
       }
-      try invocation.files.remove(path, recursive: isRecursive, mustExist: !isForced)
+      try invocation.files.remove(path, recursive: isRecursive)
       if invocation.options.hasOption("v") { invocation.sink.print("removed '\(word)'") }
     } errorMessage: {
       "can't remove '\($0)'"
@@ -58,7 +58,7 @@ enum FileApplets {
       if invocation.files.entryWithoutFollowingLink(path)?.isDirectory == false { throw .notDirectory }
       let hasEntries = (try? invocation.files.listDirectory(path))?.isEmpty == false
       if hasEntries, invocation.options.hasOption("ignore-fail-on-non-empty") { return }
-      try invocation.files.remove(path, mustExist: true)
+      try invocation.files.remove(path)
     } errorMessage: {
       "'\($0)'"
     }

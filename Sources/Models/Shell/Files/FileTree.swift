@@ -128,9 +128,8 @@ public struct FileTree: Sendable, Equatable {
         if let mode { entry.mode = mode }
       }
       logWrite(.content, at: real)
-      logOperation(.write, at: real)
     case .link, nil:
-      try insertEntry(FileEntry(.file(bytes), mode: mode ?? 0o666 & ~creationMask, modified: now), at: real, as: .write)
+      try insertEntry(FileEntry(.file(bytes), mode: mode ?? 0o666 & ~creationMask, modified: now), at: real)
     }
   }
 
@@ -146,7 +145,7 @@ public struct FileTree: Sendable, Equatable {
   public mutating func append(_ path: String, contents bytes: [UInt8], at now: Instant) throws(FileError) {
     let real = try resolvePathForWriting(path)
     guard let entry = entries[real] else {
-      return try insertEntry(FileEntry(.file(bytes), mode: 0o666 & ~creationMask, modified: now), at: real, as: .append)
+      return try insertEntry(FileEntry(.file(bytes), mode: 0o666 & ~creationMask, modified: now), at: real)
     }
     if entry.isDirectory { throw .isDirectory }
     if entry.isUnloaded { throw .unloaded }
@@ -157,7 +156,6 @@ public struct FileTree: Sendable, Equatable {
       entry.modified = now
     }
     logWrite(.content, at: real)
-    logOperation(.append, at: real, bytes: bytes)
   }
 
   /// Creates a directory. With `parents`, it behaves like `mkdir -p`.
@@ -171,7 +169,7 @@ public struct FileTree: Sendable, Equatable {
         prefix += "/" + part
         guard let there = entry(prefix) else {
           let real = try resolvePathForWriting(prefix)
-          try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: real, as: .createIfMissing)
+          try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: real)
           continue
         }
         if !there.isDirectory { throw .notDirectory }
@@ -180,7 +178,7 @@ public struct FileTree: Sendable, Equatable {
     }
     let real = try resolvePathForWriting(path)
     if entries.contains(real) { throw .exists }
-    try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: real, as: .create)
+    try insertEntry(FileEntry(.directory, mode: mode, modified: now), at: real)
   }
 
   /// Creates a symbolic link at `path` that points to `target`.
@@ -188,12 +186,11 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
     if entries.contains(real) { throw .exists }
     _ = try resolvePathForWriting(path, followingFinalSymlink: false)
-    try insertEntry(FileEntry(.link(target), mode: 0o777, modified: now), at: real, as: .create)
+    try insertEntry(FileEntry(.link(target), mode: 0o777, modified: now), at: real)
   }
 
-  /// Removes the entry at `path`. A non-empty directory requires `recursive`. With `mustExist`, it is also
-  /// an error if a real program has removed the entry first.
-  public mutating func remove(_ path: String, recursive: Bool = false, mustExist: Bool = false) throws(FileError) {
+  /// Removes the entry at `path`. A non-empty directory requires `recursive`.
+  public mutating func remove(_ path: String, recursive: Bool = false) throws(FileError) {
     let real = try resolveSymlinks(path, followingFinalSymlink: false)
     guard let entry = entries[real] else { throw .notFound }
     if real == "/" { throw .notPermitted }
@@ -204,7 +201,6 @@ public struct FileTree: Sendable, Equatable {
       for key in inside where user != nil { try checkAccess(.write, to: FileTree.parentDirectory(of: key)) }
       for key in inside { removeEntry(key) }
     }
-    logRemoval(of: real, recursive: recursive, mustExist: mustExist)
     removeEntry(real)
   }
 
@@ -224,7 +220,6 @@ public struct FileTree: Sendable, Equatable {
       if there.isDirectory && !entry.isDirectory { throw .isDirectory }
       removeEntry(to)
     }
-    logRename(of: from, to: to)
     for key in moved {
       let newKey = to + key.dropFirst(from.count)
       entries[newKey] = entries.removeValue(key)
@@ -238,11 +233,9 @@ public struct FileTree: Sendable, Equatable {
     let real = try resolveSymlinks(path)
     try checkWritable(real)
     if !currentUserOwns(real) { throw .notPermitted }
-    guard let old = entries[real] else { throw .notFound }
+    guard entries.contains(real) else { throw .notFound }
     entries[existing: real].mode = mode
     logWrite(.attributes, at: real)
-    if mode == old.mode { return }
-    logOperation(.setOwnerAndMode, at: real)
   }
 
   /// Sets the owner and group of the entry at `path`, without following a final symbolic link.
@@ -256,7 +249,6 @@ public struct FileTree: Sendable, Equatable {
     }
     if found == nil { throw .notFound }
     logWrite(.attributes, at: real)
-    logOperation(.setOwnerAndMode, at: real)
   }
 
   // MARK: Disk space
@@ -287,8 +279,7 @@ public struct FileTree: Sendable, Equatable {
     freeSpace = freeSpace.map { $0 - count }
   }
 
-  mutating func insertEntry(_ entry: FileEntry, at resolvedPath: String, as kind: FileOperation.Kind) throws(FileError)
-  {
+  mutating func insertEntry(_ entry: FileEntry, at resolvedPath: String) throws(FileError) {
     var entry = entry
     if let user {
       let directory = FileTree.parentDirectory(of: resolvedPath)
@@ -297,7 +288,7 @@ public struct FileTree: Sendable, Equatable {
       entry.group = UInt32(clamping: user.groupID)
       // Overwriting a virtual kernel file needs its parent directory as a stored entry.
       if !entries.contains(directory) {
-        try insertEntry(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory, as: .createIfMissing)
+        try insertEntry(FileEntry(.directory, mode: 0o755, modified: .zero), at: directory)
       }
     }
     let bytes = entry.storedByteCount
@@ -307,7 +298,6 @@ public struct FileTree: Sendable, Equatable {
     freeSpace = freeSpace.map { $0 - beside }
     entries[resolvedPath] = entry
     logWrite(.content, at: resolvedPath)
-    logOperation(kind, at: resolvedPath)
   }
 
   mutating func removeEntry(_ resolvedPath: String) {

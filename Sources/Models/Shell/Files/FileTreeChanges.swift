@@ -6,8 +6,6 @@ public struct FileTreeChanges: Sendable, Equatable, Archivable {
   var entries: SortedMap<String, FileEntry?> = [:]
   /// Changes of mode, owner or modification time, by path. They leave the content of the file or directory unchanged.
   var attributes: SortedMap<String, FileAttributes> = [:]
-  /// The operations that have led to these changes. They are recorded only in a lab with real containers.
-  public internal(set) var operations: [FileOperation] = []
 
   public init() {}
 
@@ -42,20 +40,15 @@ public struct FileTreeChanges: Sendable, Equatable, Archivable {
     }
     entries = SortedMap(list.map { ($0.path, $0.entry) })
     // Journals before format 6 end here.
-    if a.isReading ? a.isAtEnd : attributes.isEmpty && operations.isEmpty { return }
+    if a.isReading ? a.isAtEnd : attributes.isEmpty { return }
     a.archiveMap(
       &attributes, blankKey: "", blankValue: FileAttributes(), key: { $0.field(&$1) }, value: { $1.archive(&$0) })
-    // Journals before format 10 end here.
-    if a.isReading ? a.isAtEnd : operations.isEmpty { return }
-    a.field(&operations)
   }
 }
 
 extension FileTree {
   /// Applies changes. A path that can no longer exist, for example below a regular file, is skipped.
-  public mutating func apply(_ changes: FileTreeChanges) { whileMirroring { $0.store(changes) } }
-
-  private mutating func store(_ changes: FileTreeChanges) {
+  public mutating func apply(_ changes: FileTreeChanges) {
     for (name, entry) in changes.entries {
       let path = FileTree.normalizedPath(name)
       let parent = FileTree.parentDirectory(of: path)

@@ -373,7 +373,6 @@ extension ShellProcess {
     _ task: inout ShellTask, exitStatus status: Int, context: inout ShellExecutionContext
   ) {
     task.status = status
-    if tryAwaitRealFiles(&task, ownStatus: status, context: &context) { return }
     task.pipelineStatuses = []
     guard status != 0, task.options.exitsOnError || task.traps.contains(Signal.commandError), !task.isInCondition
     else { return }

@@ -44,20 +44,8 @@ extension ShellProcess {
     guard let external = externals.removeValue(id.number) else { return }
     guard var task = tasks.removeValue(external.task) else { return }
     task.wait = nil
-    recordCommandExitStatus(&task, exitStatus: status == 0 ? external.ownStatus : status, context: &context)
+    recordCommandExitStatus(&task, exitStatus: status, context: &context)
     storeTaskInTable(task)
-  }
-
-  /// Blocks a task whose command has changed real files. Only the real engine knows whether that has succeeded.
-  mutating func tryAwaitRealFiles(_ task: inout ShellTask, ownStatus: Int, context: inout ShellExecutionContext) -> Bool
-  {
-    guard task.wait == nil, context.files.realOperationCount > context.settledOperationCount else { return false }
-    lastExternal += 1
-    externals[lastExternal] = ExternalProcess(task: task.processID, ownStatus: ownStatus)
-    let id = ExternalProcessID(number: lastExternal)
-    context.out.post(.awaitRealFiles(id))
-    task.wait = .external(id)
-    return true
   }
 
   /// Stores a task back in the task table after it has run, unless it is a child task that has ended.
@@ -156,8 +144,6 @@ extension ShellProcess {
     context.files.creationMask = task.creationMask
     defer { context.files.creationMask = FileTree.defaultCreationMask }
     updateProcessDirectories(running: task, context: &context)
-    context.settledOperationCount = context.files.realOperationCount
-    defer { context.settledOperationCount = .max }
     var used = 0
     // A signal that a command sends reaches its target before the next command.
     while used < frameLimit, context.work < sharedUsage.timeSlice, task.wait == nil, signals.isEmpty {

@@ -180,6 +180,11 @@ package final class RealContainerBackend: ExperimentBackend {
     return try lab.perform(command, for: program)
   }
 
+  /// Without machines, an experiment's commands run in the built-in shell.
+  package func realMachine(of node: String) -> (any RealMachineFiles)? {
+    lab.plan.real?.machines == nil ? nil : lab.realMachine(of: node)
+  }
+
   package func files(of node: String) -> FileTree? { lab.files(of: node) }
 
   package func applyFileChanges(_ changes: FileTreeChanges, toNode node: String) throws(LabError) {

@@ -43,6 +43,7 @@ struct SwarmRestorer {
       try update(node, availability: node.availability == "active" ? "pause" : node.availability)
     }
     try plan.copyBindSources(to: backend)
+    try plan.bootMachines(on: backend)
     try removeLackedBindSources()
     try createSecretsAndConfigs()
     try powerOffDownNodes()

@@ -48,6 +48,7 @@ package struct SteadyState: Sendable {
     }
     let names = try Self.labelNodes(of: plan, on: backend)
     try plan.copyBindSources(to: backend)
+    try plan.bootMachines(on: backend)
     try Self.deployStacks(of: plan, on: backend)
     if plan.isRehearsal {
       // A commit may repair a version that does not start.

@@ -15,7 +15,7 @@ import SimBase
 /// | 7 | only in `lab.json`, and only for a lab with real containers: the state may have `RealEngineRecords` and unloaded files, and the journal the real engine's replies and files |
 /// | 8 | the same for every lab; the state may have faults between services, and the journal the packets that faults have dropped |
 /// | 9 | the same; a built image may have its `BuildRecipe` |
-/// | 10 | the same; with real containers, `lab.json` has a `RealLabIdentity`, and the journal the shell's `FileOperation`s, their outcomes and lost volumes; `lab.json` may have `projectPath` and `RealMachineSettings`, with `ssh/` for the machines' keys, and the journal the machines' starts and ports |
+/// | 10 | the same; with real containers, `lab.json` has a `RealLabIdentity`, and the journal lost volumes, and records of a shell's file operations that only its own build replays; `lab.json` may have `projectPath` and `RealMachineSettings`, with `ssh/` for the machines' keys, and the journal the machines' starts and ports |
 /// | 11 | the same; a real machine's files are all on its node's disk (ADR 59), and the journal may have the ports that its servers have taken |
 public enum LabFolderFormat {
   /// The format that this build writes.

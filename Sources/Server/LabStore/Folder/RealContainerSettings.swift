@@ -20,7 +20,7 @@ public struct RealContainerSettings: Sendable, Equatable {
   public var stackImages: [String] = []
   /// The images that the assignment names; nil unless the lab grades a student's work.
   public var assignmentImages: [String]?
-  /// Nil unless the nodes are real machines.
+  /// Nil while the nodes cannot be entered: the engine is too old for machines, or an experiment needs none.
   public var machines: RealMachineSettings?
   public var identity: RealLabIdentity
 

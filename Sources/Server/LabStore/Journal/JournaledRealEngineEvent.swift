@@ -74,10 +74,6 @@ public struct JournaledRealEngineEvent: Archivable {
     case .lostFiles(let fileSystem):
       kind = 24
       bytes = fileSystem.archived()
-    case .confirmedFileEdits(let id, let failure):
-      kind = 25
-      process = id
-      text = failure ?? ""
     case .foundNoEngine(let id, let why):
       kind = 26
       process = id
@@ -174,7 +170,6 @@ public struct JournaledRealEngineEvent: Archivable {
       return FileTreeChanges(archived: Array(bytes[numbers[0]...])).map { .changedFiles(fileSystem, $0) }
     case 23: return .droppedPacket(route: numbers[0], byteCount: numbers[1])
     case 24: return LabFileSystem(archived: bytes).map(RealDockerEngineEvent.lostFiles)
-    case 25: return .confirmedFileEdits(process, failure: text.isEmpty ? nil : text)
     case 26: return .foundNoEngine(process, text)
     case 27:
       return .machineChanged(RealMachineStatus(run: process, listeningPorts: self.numbers.map(UInt16.init(clamping:))))

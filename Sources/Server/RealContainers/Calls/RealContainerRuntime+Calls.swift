@@ -13,7 +13,7 @@ extension RealContainerRuntime {
   func perform(_ call: RealEngineCall, for id: RequestID, ofNode node: Int) {
     switch call {
     case .refreshFiles(let container):
-      prepare(for: id, ofNode: node) { await self.refreshFiles(shownIn: container, onNode: node) }
+      prepare(for: id, ofNode: node) { await self.takeSnapshots(shownIn: container, onNode: node) }
     case .measure(let ids):
       prepare(for: id, ofNode: node) { [self] in
         report(node, .replied(id, .bytes(Array(await layerSizes(of: ids).text.utf8))))

@@ -164,7 +164,6 @@ import SimBase
       return copying
     }
     try await copying.value
-    if request.method == "PUT" { await runtime.refreshFilesWithReaders() }
   }
 
   // MARK: Passing bytes on

@@ -35,8 +35,16 @@ struct FileSidecarRequest: Equatable {
     case write
     /// Like `write`, but leaves an existing entry alone. A file is then written beside it, as `NAME.orig`.
     case add
-    // These do what the `FileOperation` of the same name says. The new path of a rename is in `file.linkTarget`.
-    case create, createIfMissing, append, setOwnerAndMode, remove, removeTree, removeIfUnchanged, rename
+    /// Adds the bytes to a file, which is created if it is missing.
+    case append
+    case setOwnerAndMode
+    /// Removes a file, a link or an empty folder.
+    case remove
+    case removeTree
+    /// Like `remove`, but fails for a file whose bytes are not the request's.
+    case removeIfUnchanged
+    /// The new path is in `file.linkTarget`.
+    case rename
     /// Replies with the `UnsyncedPart`s of up to `file.size` files at or below the path.
     case findUnsynced
     /// Drops the `UnsyncedPart` in `bytes`.

@@ -27,13 +27,13 @@ extension RealFileStore {
 
   /// Gives each file system whose mark is gone back to the simulation. The caller has entered the queue.
   func recoverLostFileSystems() async throws {
-    let fileSystems = Set(paths.map(\.fileSystem)).sorted()
-    if fileSystems.isEmpty { return }
-    let areHeld = await sidecar.isRunning(with: Set(fileSystems.map(volume(of:))))
+    let used = Set(paths.map(\.fileSystem)).sorted()
+    if used.isEmpty { return }
+    let areHeld = await sidecar.isRunning(with: Set(used.map(volume(of:))))
     let listed = areHeld ? nil : try await engine.listVolumes()
-    for fileSystem in fileSystems where try await isLost(fileSystem, among: listed) {
+    for fileSystem in used where try await isLost(fileSystem, among: listed) {
       try await lab.run { try $0.takeBackFiles(of: fileSystem) }
-      copies[fileSystem] = nil
+      fileSystems[fileSystem] = nil
       paths.removeAll { $0.fileSystem == fileSystem }
     }
   }

@@ -17,6 +17,8 @@ package struct MachineRequest: Sendable {
   /// The request, whose target has only what follows the subject.
   fileprivate var request: EngineRequest
 
+  package var startsProcess: Bool { request.target.hasPrefix("/exec") }
+
   /// Returns nil for any other request.
   package init?(_ request: EngineRequest) {
     let pattern = /(?:\/v[0-9.]+)?\/(containers|exec)\/([^\/?]+)(\/(exec|archive|start|resize|json)(?:\?.*)?)/
@@ -66,7 +68,7 @@ extension RealContainerRuntime {
     var request = received.request
     do {
       switch received.subject {
-      case .container where request.target.hasPrefix("/exec"): try await createExec(JSON.parse(request.body))
+      case .container where received.startsProcess: try await createExec(JSON.parse(request.body))
       case .exec(let id) where request.target.hasPrefix("/start"): try await startExec(id, JSON.parse(request.body))
       case .exec(let id):
         request.target = "/exec/" + id + request.target

@@ -14,11 +14,11 @@ import World
 
   private let node: Int
   private unowned let runtime: RealContainerRuntime
-  /// The folder as the machine last had it from the lab, or the lab from the machine. Nil before each boot.
-  private var lastCopy: FileSystemCopy?
+  /// The folder as the machine last had it from the lab, or the lab from the machine. Nil before its first boot.
+  private var lastFiles: FileTree?
 
   private var files: RealFileStore { runtime.files }
-  private var fileSystem: LabFileSystem { .disk(node: node) }
+  private var folder: LabPath { LabPath(Self.path, in: .disk(node: node)) }
 
   init(ofNode node: Int, in runtime: RealContainerRuntime) {
     self.node = node
@@ -26,39 +26,30 @@ import World
   }
 
   func writeAnew(from world: World) async throws {
-    lastCopy = nil
+    try await files.sidecar.removeTrees([files.lastingLocation(of: folder)])
+    lastFiles = FileTree()
     try await exportState(of: world)
   }
 
   /// Gives the lab the user's changes.
   func importChanges() async throws {
-    guard let copy = lastCopy, try await files.synchronize().hasRealMachine(HostID(node)) else { return }
-    let request = FileSidecarRequest(.list, copy.sidecarPath(of: Self.path), limit: FileSystemCopy.entryLimit)
-    let listing = try await files.sidecar.perform([request]).flatMap(\.files)
-    let contents = try await files.sidecar.send(copy.requests(toLoad: listing))
-    let epoch = try await runtime.lab.run { $0.epoch }
-    let changes = copy.changes(in: Self.path, listing: listing, contents: contents, epoch: epoch)
-    if changes.isEmpty { return }
-    try await runtime.lab.run { [fileSystem] lab in
-      lab.apply(.changedFiles(fileSystem, changes))
+    guard let last = lastFiles, try await files.synchronize().hasRealMachine(HostID(node)),
+      let changes = try await files.snapshots(of: [folder]).first?.changes(to: last), !changes.isEmpty
+    else { return }
+    try await runtime.lab.run { [folder] lab in
+      lab.apply(.changedFiles(folder.fileSystem, changes))
       try lab.persist()
     }
-    lastCopy?.synchronized.apply(changes)
-    lastCopy?.recordRefresh(of: Self.path, listing: listing, contents: contents)
+    lastFiles?.apply(changes)
   }
 
   /// Gives the machine the swarm's present state.
   func exportState(of world: World) async throws {
-    guard world.hasRealMachine(HostID(node)) else { return }
-    var copy = lastCopy ?? FileSystemCopy(root: files.rootPath(of: fileSystem), files: FileTree())
-    let present = world.node(HostID(node)).filesWithSwarmDirectory
-    var requests = copy.requests(toMerge: present, in: [Self.path])
-    if lastCopy == nil {
-      requests.insert(FileSidecarRequest(.removeTree, copy.sidecarPath(of: Self.path)), at: 0)
-    }
-    copy.synchronized = present
+    guard world.hasRealMachine(HostID(node)), let last = lastFiles else { return }
+    let present: FileTree = world.node(HostID(node)).filesWithSwarmDirectory
+    let writes = RealFileWrite.writes(in: LabPath("/", in: folder.fileSystem), from: last, to: present)
     // The user may be removing the folder just now. The next import finds that out.
-    copy.record(try await files.sidecar.send(requests), to: requests)
-    lastCopy = copy
+    try await files.send(writes.filter { folder.contains($0.path) }, to: folder.fileSystem)
+    lastFiles = present
   }
 }

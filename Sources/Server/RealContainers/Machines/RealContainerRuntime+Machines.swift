@@ -21,7 +21,7 @@ extension RealContainerRuntime {
     if isNeeded || exists { _ = try await machine.start() }
   }
 
-  /// Gives the simulation a copy of what a simulated container mounts from real machines.
+  /// Lets the simulation have snapshots of what a simulated container mounts from real machines.
   func takeOverFilesOfMachines(mountedBy container: ContainerID, onNode node: Int) async {
     do {
       for (path, isCreated) in try await lab.run({
@@ -29,9 +29,9 @@ extension RealContainerRuntime {
       }) {
         if path.fileSystem.node == node { try await startMachine(ofNode: node, toBind: [path.path]) }
         try await files.queue.perform { [self] in
-          try await files.synchronize()
+          let world: World = try await files.synchronize()
           if isCreated { try await files.createFolder(at: path) }
-          try await files.recordTakeover(of: [path])
+          try await files.recordTakeover(of: [path], uploadedFrom: world)
         }
       }
     } catch { log("a simulated container may not see the files of its node's machine: \(error)") }

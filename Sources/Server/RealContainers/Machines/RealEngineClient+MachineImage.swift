@@ -23,6 +23,9 @@ extension RealEngineClient {
     try runBlocking { MachineArchitecture(name: try await architecture().string ?? "") }
   }
 
+  /// Returns whether the engine can run machines, which Docker before 26 and Podman cannot.
+  package func canRunMachines() throws(RealEngineError) -> Bool { try runBlocking { try await mountsSubpaths() } }
+
   /// Builds or pulls the machines' image if the engine lacks it, and throws unless a machine can run from it.
   package func provideMachineImage(onOutput: @escaping @Sendable (String) -> Void) throws(RealEngineError) {
     try runBlocking {
@@ -36,6 +39,9 @@ extension RealEngineClient {
     throws(RealEngineError)
   {
     try runBlocking {
+      guard try await mountsSubpaths() else {
+        throw RealEngineError("this lab's nodes have machines, which need Docker 26 or later. Upgrade the engine")
+      }
       let own = name(of: .machine(node: nil))
       let hasFiles: Bool = try await listLabVolumes().contains(machineImageFolder.volume)
       // The user may have pruned the image since.
@@ -54,9 +60,6 @@ extension RealEngineClient {
   }
 
   private func buildOrPullMachineImage(onOutput: @escaping @Sendable (String) -> Void) async throws {
-    guard try await mountsSubpaths() else {
-      throw RealEngineError("real machines need Docker 26 or later. On this engine, use --containers real")
-    }
     let reference = try ImageReference(machineImageName).withDefaultTag
     if try await findImage(machineImageName) != nil { return }
     if settings.machines?.image != nil {

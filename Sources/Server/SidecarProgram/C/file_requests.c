@@ -51,8 +51,7 @@ static long write_contents(const Request *request, int flags) {
   return result;
 }
 
-static long create(const Request *request) {
-  if (request->file.kind == KIND_FILE) return write_contents(request, O_CREAT | O_EXCL);
+static long create_folder_or_link(const Request *request) {
   long result = request->file.kind == KIND_LINK ? CALL(SYS_SYMLINKAT, request->target, AT_FDCWD, request->path)
                                                 : CALL(SYS_MKDIRAT, AT_FDCWD, request->path, request->file.mode);
   return result < 0 ? result : set_owner_and_mode(request);
@@ -63,7 +62,7 @@ static long replace(const Request *request) {
   long result = is_kept ? 0 : remove_entry(request->path);
   if (result < 0) return result;
   if (request->file.kind == KIND_FILE) return write_contents(request, O_CREAT | O_TRUNC);
-  return is_kept ? set_owner_and_mode(request) : create(request);
+  return is_kept ? set_owner_and_mode(request) : create_folder_or_link(request);
 }
 
 static long append(const Request *request) {
@@ -135,8 +134,6 @@ static long perform(const Request *request, Buffer *reply) {
     return write_entry(request, replace, reply);
   case FILE_APPEND:
     return write_entry(request, append, reply);
-  case FILE_CREATE:
-    return write_entry(request, create, reply);
   case FILE_FIND_UNSYNCED:
     if (exists) append_unsynced_parts(reply, request->path, request->file.size);
     return 0;
@@ -144,10 +141,6 @@ static long perform(const Request *request, Buffer *reply) {
     return kind == KIND_FILE ? drop_unsynced_part(request->path, request->bytes) : -ENOENT;
   case FILE_SYNC:
     return exists ? sync_file_system(request->path) : result_if_gone;
-  case FILE_CREATE_IF_MISSING: {
-    long result = write_entry(request, create, reply);
-    return result == -EEXIST ? 0 : result;
-  }
   }
 }
 

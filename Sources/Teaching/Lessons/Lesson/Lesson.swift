@@ -200,9 +200,6 @@ package struct Lesson: Equatable, Sendable {
         + "\(describeNodes(names: plan.nodes.map(\.name), managers: plan.managers))."
     }
     if let mismatch = describeVersionMismatch(with: plan) { return mismatch }
-    if document.hasRealMachines, plan.real?.machines == nil {
-      return "This file needs real machines, but lab \(plan.name) has none."
-    }
     if document.hasRealContainers, plan.real == nil {
       return "This file needs real containers, but lab \(plan.name) is simulated."
     }

@@ -25,6 +25,8 @@ import World
   let runFolder: MachineRunFolder
   /// The mounts that the machine has had from its boot on, by their targets.
   private var ownFolders: SortedMap<String, RealLocation> = [:]
+  /// The node's volumes that are older than its machine, and so are real volumes of their own. It mounts each at its boot.
+  private var olderVolumes: [LabPath] = []
   let storage: MachineStorage
   let shares: MachineShares
   private let swarmFolder: MachineSwarmFolder
@@ -49,7 +51,11 @@ import World
 
   /// All folders that the machine mounts, by their targets.
   var mountedFolders: SortedMap<String, RealLocation> {
-    SortedMap(ownFolders.map { ($0.key, $0.value) } + shares.mountedFolders.map { ($0.target, $0.location) })
+    let volumes: [(String, RealLocation)] = olderVolumes.filter(files.owns).map {
+      ($0.pathInShell, files.location(of: $0))
+    }
+    return SortedMap(
+      ownFolders.map { ($0.key, $0.value) } + volumes + shares.mountedFolders.map { ($0.target, $0.location) })
   }
 
   // MARK: Booting
@@ -113,8 +119,9 @@ import World
       }
     }
     let folders: [String] = entries.filter { $0.value.kind == .directory }.map { "/" + $0.key }
+    let bootMounts: [FolderMount] = world.folderMounts.filter { $0.host.index == node && world.isBootMount($0) }
     let spares: [JSON] = try await shares.prepareForBoot(
-      of: world, folders: folders.filter { $0 != world.plan.projectPath })
+      of: world, folders: folders.filter { !bootMounts.map(\.target).contains($0) })
     var boot = Boot(mounts: spares, environment: try await imageEnvironment())
     ownFolders = [World.volumesFolder: storage.volumes]
     for (name, entry) in entries {
@@ -125,11 +132,14 @@ import World
       }
     }
     let names: [String] = entries.keys.filter { imageLinks.contains($0) || ownFolders.contains("/" + $0) }
-    if let path = world.plan.projectPath {
-      try await files.createFolder(at: World.projectFolder)
-      ownFolders[path] = files.location(of: World.projectFolder)
+    for mount in bootMounts {
+      try await files.createFolder(at: mount.folder)
+      ownFolders[mount.target] = files.location(of: mount.folder)
     }
-    boot.mounts += ownFolders.map { $0.value.mount(at: $0.key, isReadOnly: false) }
+    let readOnlyPaths: [String] = world.readOnlyPaths(of: HostID(node))
+    boot.mounts += ownFolders.map { $0.value.mount(at: $0.key, isReadOnly: readOnlyPaths.contains($0.key)) }
+    olderVolumes = files.paths.filter { $0.fileSystem.node == node && !files.isInDiskVolume($0.fileSystem) }
+    boot.mounts += olderVolumes.map { files.location(of: $0).mount(at: $0.pathInShell, isReadOnly: false) }
     boot.mounts += [
       runFolder.location.mount(at: MachineRunFolder.path, isReadOnly: true),
       engine.machineImageFolder.appending("rest.tar").mount(at: Self.imageArchivePath, isReadOnly: true),
@@ -196,8 +206,8 @@ import World
     }
   }
 
-  /// Refreshes the simulation's copy of the files that it reads, such as `daemon.json`.
-  func refreshSettings() async { await runtime.refreshFiles { [node] in $0.settingsPaths(ofMachineOf: HostID(node)) } }
+  /// Gives the simulation a snapshot of the files that it reads by itself, such as `daemon.json`.
+  func refreshSettings() async { await runtime.takeSnapshots { [node] in $0.settingsPaths(ofMachineOf: HostID(node)) } }
 
   /// Gives the lab the user's changes to the swarm's folder, and the machine the swarm's present state.
   func synchronizeSwarmFolder() async throws {

@@ -118,9 +118,9 @@ import World
     spares = []
   }
 
-  /// The project's folder is an ordinary mount, since it lasts from the boot on.
+  /// What lasts from the boot on is an ordinary mount.
   private func wantedMounts(in world: World) -> [FolderMount] {
-    world.folderMounts.filter { $0.host.index == storage.node && $0.folder != World.projectFolder }
+    world.folderMounts.filter { $0.host.index == storage.node && !world.isBootMount($0) }
   }
 
   private func attach(_ mount: FolderMount) async throws {

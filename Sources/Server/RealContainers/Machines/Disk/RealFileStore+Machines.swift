@@ -65,6 +65,14 @@ extension RealFileStore {
     try await sidecar.removeTrees([storage.records])
   }
 
+  /// Takes away a removed volume that is older than its node's machine. Linux detaches a mount whose mount point goes.
+  func unmountFromMachine(_ volume: LabFileSystem) async throws {
+    guard case .volume(let node, let name, _) = volume, isOnMachine(LabPath("/", in: .disk(node: node))) else { return }
+    let folder: RealLocation = MachineStorage(ofNode: node, on: engine).volumes.appending(name)
+    let removals = [folder.appending("_data"), folder].map { FileSidecarRequest(.remove, FileSidecar.path(of: $0)) }
+    try await sidecar.perform(removals)
+  }
+
   /// A file or a folder that the disk has already was a mount point. Links cannot be mounted, so each container has all.
   private func moveKeptRootToDisk(of storage: MachineStorage) async throws {
     let onDisk = try await sidecar.entries(of: storage.disk)

@@ -1,3 +1,4 @@
+import Engine
 import Foundation
 import OSSupport
 import Shell
@@ -6,43 +7,49 @@ import Testing
 
 @testable import RealContainers
 
-/// The simulation's copy of a folder and a real folder, joined by the file sidecar's own code.
-@Suite(.enabled(if: LocalSidecar.canRun)) final class FileSystemCopyTests {
+/// The simulation's snapshot of a folder and a real folder, joined by the file sidecar's own code.
+@Suite(.enabled(if: LocalSidecar.canRun)) final class RealFileSystemTests {
   private let root: String
   private let sidecar: LocalSidecar
   private var files = FileTree()
-  private var copy: FileSystemCopy
+  /// The files before the changes that `write` sends next.
+  private var earlier = FileTree()
+  private var real: RealFileSystem
 
   init() throws {
     root = (FileManager.default.temporaryDirectory.path + "/" + UUID().uuidString).resolvingLinks
     try Files.makeFolder(root + "/data")
     sidecar = try LocalSidecar(in: root)
-    copy = FileSystemCopy(root: root, files: files)
+    real = RealFileSystem(root: root)
     refresh()
   }
 
   deinit { try? FileManager.default.removeItem(atPath: root) }
+
+  private var requests: [FileSidecarRequest] {
+    RealFileWrite.writes(in: LabPath("/", in: .outsideServers), from: earlier, to: files).compactMap(real.request(for:))
+  }
 
   private func write() {
     // Only root may give files to another user.
     for (path, _) in files.storedEntries(from: "/data") {
       try? files.setOwner(of: path, user: getuid(), group: getgid())
     }
-    let requests = copy.requests(toMerge: files, in: ["/data"])
+    let requests = requests
     let replies = requests.map(sidecar.answer)
     #expect(replies.compactMap(\.error) == [])
-    copy.synchronized = files
-    copy.record(replies, to: requests)
+    earlier = files
+    real.record(replies, to: requests)
   }
 
   /// Returns the number of bytes that were read.
   @discardableResult
-  private func refresh(entryLimit: Int = FileSystemCopy.entryLimit) -> Int {
-    let listing = sidecar.answer(FileSidecarRequest(.list, root + "/data", limit: entryLimit)).files
-    let contents = copy.requests(toLoad: listing).map(sidecar.answer)
-    files.apply(copy.changes(in: "/data", listing: listing, contents: contents, epoch: .fixed))
-    copy.synchronized = files
-    copy.recordRefresh(of: "/data", listing: listing, contents: contents)
+  private func refresh(entryLimit: Int = FolderSnapshot.entryLimit) -> Int {
+    let listing = sidecar.answer(real.request(toList: "/data", limit: entryLimit)).files
+    let contents = real.requests(toRead: listing).map(sidecar.answer)
+    let folder = LabPath("/data", in: .outsideServers)
+    files.apply(real.snapshot(of: folder, listing: listing, contents: contents, epoch: .fixed).changes(to: files))
+    earlier = files
     return contents.reduce(0) { $0 + $1.bytes.count }
   }
 
@@ -109,55 +116,13 @@ import Testing
     }
   }
 
-  /// Sends the operations of a change, and returns why the real folder has refused some.
-  private func repeatOperations(of change: (inout FileTree) throws -> Void) throws -> [String] {
-    files.startRecordingWrites(realPaths: ["/data"])
-    try change(&files)
-    let changes = try #require(FileTreeChanges(archived: files.takeRecordedWrites().archived()))
-    var requests = changes.operations.map(copy.request(for:))
-    for index in requests.indices { (requests[index].file.user, requests[index].file.group) = (getuid(), getgid()) }
-    let replies = requests.map(sidecar.answer)
-    copy.synchronized = files
-    copy.record(replies, to: requests)
-    return replies.compactMap(\.error?.reason)
-  }
-
-  @Test("the recorded operations make a real folder equal the copy", arguments: 1...4 as ClosedRange<UInt64>)
-  func randomOperations(seed: UInt64) throws {
-    var rng = SeededRNG(seed: seed, label: "operations")
-    for step in 1...60 {
-      let paths = (0..<2).map { _ in "/data" + ["/a", "/b", "/a/file", "/b/file"][rng.int(in: 0..<4)] }
-      let failures = try repeatOperations { files in
-        let isFile = paths[0].hasSuffix("file")
-        switch rng.int(in: 0..<5) {
-        case 0 where isFile: try? files.write(paths[0], contents: Array("\(step)".utf8), at: .zero)
-        case 1 where isFile: try? files.append(paths[0], contents: Array("+\(step)".utf8), at: .zero)
-        case 2 where isFile == paths[1].hasSuffix("file"): try? files.move(paths[0], to: paths[1])
-        case 3: try? files.remove(paths[0], recursive: step.isMultiple(of: 2))
-        default: if !isFile { try? files.makeDirectory(paths[0], at: .zero) }
-        }
-      }
-      #expect(failures == [] && realListing == copiedListing, "seed \(seed), step \(step)")
-    }
-  }
-
-  @Test("no operation deletes a file that the copy has not seen") func unseenFile() throws {
-    #expect(try repeatOperations { try $0.makeDirectory("/data/in", at: .zero) } == [])
-    try Files.write([1], to: root + "/data/in/order")
-    #expect(try repeatOperations { try $0.move("/data/in", to: "/data/batch") } == [])
-    #expect(try repeatOperations { try $0.remove("/data/batch") } == ["directory not empty"])
-    #expect(try repeatOperations { try $0.makeDirectory("/data/batch", at: .zero) } == ["file exists"])
-    #expect(try repeatOperations { try $0.append("/data/batch/order", contents: [2], at: .zero) } == [])
-    #expect(try Files.read(root + "/data/batch/order") == [1, 2])
-  }
-
-  @Test("a merged removal spares what a real program has changed or added") func mergedRemoval() throws {
+  @Test("a removal spares what a real program has changed or added") func removal() throws {
     try Files.makeFolder(root + "/data/in")
     for name in ["same", "changed"] { try Files.write([1], to: "\(root)/data/in/\(name)") }
     refresh()
     for name in ["changed", "new"] { try Files.write([2], to: "\(root)/data/in/\(name)") }
     try files.remove("/data/in", recursive: true)
-    _ = copy.requests(toMerge: files, in: ["/data"]).map(sidecar.answer)
+    _ = requests.map(sidecar.answer)
     #expect(Files.allEntryNames(in: root + "/data/in").sorted() == ["changed", "new"])
   }
 
@@ -188,11 +153,21 @@ import Testing
     #expect(files.entry("/data/table").map { [$0.size, Int($0.mode)] } == [1 << 30, 0o640])
   }
 
+  @Test("what the simulation has written stays readable in a large folder") func ownFileInLargeFolder() throws {
+    try Files.write([], to: root + "/data/table")
+    #expect(truncate(root + "/data/table", 1 << 30) == 0)
+    let bytes = [UInt8](repeating: 7, count: 2 * FolderSnapshot.smallFileBytes)
+    try files.write("/data/own", contents: bytes, at: .zero)
+    write()
+    #expect(refresh() == 0)
+    #expect(files.entry("/data/own")?.content == .file(bytes))
+  }
+
   @Test("a folder beyond the limit of entries says so, and keeps its files") func unlistedFolder() throws {
     try Files.makeFolder(root + "/data/many")
     for name in 1...9 { try Files.write([], to: "\(root)/data/many/\(name)") }
     refresh(entryLimit: 5)
-    #expect(try files.listDirectory("/data/many") == [FileSystemCopy.unlistedEntriesName])
+    #expect(try files.listDirectory("/data/many") == [FolderSnapshot.unlistedEntriesName])
     #expect(throws: FileError.unloaded) { try self.files.move("/data/many", to: "/data/moved") }
     write()
     #expect(Files.allEntryNames(in: root + "/data/many").count == 9)
@@ -211,7 +186,7 @@ import Testing
     try Files.makeFolder(root + "/data/odd")
     #expect(mkdir((root + "/data/odd/").utf8.map { CChar(truncatingIfNeeded: $0) } + [~0, 0], 0o755) == 0)
     refresh()
-    #expect(try files.listDirectory("/data/odd") == [FileSystemCopy.unlistedEntriesName])
+    #expect(try files.listDirectory("/data/odd") == [FolderSnapshot.unlistedEntriesName])
     #expect(sidecar.answer(FileSidecarRequest(.removeTree, root + "/data/odd")).error == nil)
     #expect(!Files.exists(root + "/data/odd"))
   }
